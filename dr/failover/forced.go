@@ -113,33 +113,33 @@ func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		p := &Promoter{Runner: r, Released: choices.Released}
 		p.Wording = Wording{WarnOfAnswer: p.warnOfAnswer, ShowData: p.showData}
-		takeovers, err := p.Find(ctx, from, to)
+		promotions, err := p.Find(ctx, from, to)
 		r.RecordError(err)
-		run.Steps(ctx, r, takeovers, p.steps())
-		p.WarnOfClosedWayBack(ctx, takeovers)
+		run.Steps(ctx, r, promotions, p.steps())
+		p.WarnOfClosedWayBack(ctx, promotions)
 		return nil
 	})
 }
 
 // steps returns the steps that are described at the top of this file.
-func (p *Promoter) steps() []run.Step[*Takeover] {
+func (p *Promoter) steps() []run.Step[*Promotion] {
 	return slices.Concat(
 		p.SelectionSteps(),
-		[]run.Step[*Takeover]{
+		[]run.Step[*Promotion]{
 			{Name: "check", Each: p.findInTrash, IsIndependent: true},
 			{Name: "read the sets", All: p.readSets, IsIndependent: true},
 		},
 		p.PlanningSteps(),
-		[]run.Step[*Takeover]{
+		[]run.Step[*Promotion]{
 			{Name: "check", Each: refuseInterruptedRestore, IsIndependent: true},
 			{Name: "check", All: p.doubtIfNothingMoves, IsIndependent: true},
 			{Name: "choose the sets", All: p.chooseSets, IsIndependent: true},
 			{Name: "confirm", All: p.showAndConfirm},
 		},
 		p.PromotionSteps(),
-		[]run.Step[*Takeover]{
+		[]run.Step[*Promotion]{
 			{
-				Name: "restore the set", Each: p.restoreSet, When: (*Takeover).goesBack, NeedsWrites: true,
+				Name: "restore the set", Each: p.restoreSet, When: (*Promotion).goesBack, NeedsWrites: true,
 				IsIndependent: true,
 			},
 			{Name: "prepare for pods", Each: p.HandToPods, NeedsWrites: true, IsIndependent: true},
@@ -149,17 +149,17 @@ func (p *Promoter) steps() []run.Step[*Takeover] {
 }
 
 // SelectionSteps lock the volumes, read their images, and leave out the released volumes that stay behind.
-func (p *Promoter) SelectionSteps() []run.Step[*Takeover] {
-	return []run.Step[*Takeover]{
-		{Name: "lock", All: run.LockAvailable(p.Runner, volume.Destinations[*Takeover]), IsIndependent: true},
+func (p *Promoter) SelectionSteps() []run.Step[*Promotion] {
+	return []run.Step[*Promotion]{
+		{Name: "lock", All: run.LockAvailable(p.Runner, volume.Destinations[*Promotion]), IsIndependent: true},
 		{Name: "read", Each: p.read, IsIndependent: true},
 		{Name: "choose the volumes", All: p.chooseReleased, IsIndependent: true},
 	}
 }
 
 // PlanningSteps decide which data each copy gets, and refuse the volumes that have none. They only read.
-func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
-	return []run.Step[*Takeover]{
+func (p *Promoter) PlanningSteps() []run.Step[*Promotion] {
+	return []run.Step[*Promotion]{
 		{Name: "check", Each: p.check, IsIndependent: true},
 		{Name: "check", Each: p.findDoubts, IsIndependent: true},
 		{Name: "wait for the time", All: p.awaitReports, IsIndependent: true},
@@ -169,17 +169,17 @@ func (p *Promoter) PlanningSteps() []run.Step[*Takeover] {
 
 // PromotionSteps make each image primary with the planned data, so the user must have agreed by then. An image that has
 // an InterruptedRestore, or that goes back to a set, stays hidden.
-func (p *Promoter) PromotionSteps() []run.Step[*Takeover] {
-	isSlow := func(t *Takeover) bool { return t.isSlow }
+func (p *Promoter) PromotionSteps() []run.Step[*Promotion] {
+	isSlow := func(t *Promotion) bool { return t.isSlow }
 	// A dry run hasn't promoted the copies.
-	isPromoted := func(t *Takeover) bool { return !p.DryRun || t.Image.IsPrimary() }
-	mayReveal := func(t *Takeover) bool { return isPromoted(t) && !t.goesBack() }
-	return []run.Step[*Takeover]{
+	isPromoted := func(t *Promotion) bool { return !p.DryRun || t.Image.IsPrimary() }
+	mayReveal := func(t *Promotion) bool { return isPromoted(t) && !t.goesBack() }
+	return []run.Step[*Promotion]{
 		{Name: "retire", All: p.retireStaying, IsIndependent: true},
 		{Name: "record", All: p.beginPromotions, IsIndependent: true},
 		{Name: "save the data", Each: awaitPreparation, IsSlow: isSlow, IsIndependent: true},
-		{Name: "undelete", Each: p.undelete, When: (*Takeover).needsUndeletion, IsIndependent: true},
-		{Name: "promote", Each: p.promote, When: (*Takeover).needsPromotion, IsIndependent: true},
+		{Name: "undelete", Each: p.undelete, When: (*Promotion).needsUndeletion, IsIndependent: true},
+		{Name: "promote", Each: p.promote, When: (*Promotion).needsPromotion, IsIndependent: true},
 		{Name: "finish the promotion", Each: p.finishPromotion, When: isPromoted, IsIndependent: true},
 		{Name: "restore the data", Each: p.restoreData, When: mayReveal, IsIndependent: true},
 		{Name: "end shared history", Each: p.endSharedHistory, When: isPromoted, IsIndependent: true},
@@ -216,13 +216,13 @@ type Wording struct {
 	// nil.
 	WarnOfAnswer func(lost *volume.Inventory)
 	// ShowData tells the user the DataTime of a copy, and what becomes of that data.
-	ShowData func(*Takeover)
+	ShowData func(*Promotion)
 	// Flags are added to the advice on how to move a released volume.
 	Flags string
 }
 
-// Takeover is the forced promotion of one volume.
-type Takeover struct {
+// Promotion is the forced promotion of one volume.
+type Promotion struct {
 	// Side is the volume in the surviving cluster.
 	*volume.Side
 
@@ -274,12 +274,12 @@ type Takeover struct {
 }
 
 // WasPrimary returns whether the image was already primary at the time of the plan.
-func (t *Takeover) WasPrimary() bool { return t.plannedFrom == (rbd.Snapshot{}) }
+func (t *Promotion) WasPrimary() bool { return t.plannedFrom == (rbd.Snapshot{}) }
 
-func (t *Takeover) needsPromotion() bool { return !t.Image.IsPrimary() && !t.needsUndeletion() }
+func (t *Promotion) needsPromotion() bool { return !t.Image.IsPrimary() && !t.needsUndeletion() }
 
 // MayBeTorn returns whether an interrupted transfer has left it uncertain which snapshot has the right data.
-func (t *Takeover) MayBeTorn() bool { return t.recovery != nil && t.recovery.Alternative != 0 }
+func (t *Promotion) MayBeTorn() bool { return t.recovery != nil && t.recovery.Alternative != 0 }
 
 // DeferredErr returns the problems with the PersistentVolume and the PVC, which the last step has to report.
-func (t *Takeover) DeferredErr() error { return errors.Join(t.volumeErr, t.claimErr, t.usableErr) }
+func (t *Promotion) DeferredErr() error { return errors.Join(t.volumeErr, t.claimErr, t.usableErr) }

@@ -27,7 +27,7 @@ type remains struct {
 }
 
 // readRemains returns the remains in the surviving cluster, and those in the other cluster if its Ceph answers.
-func (p *Promoter) readRemains(ctx context.Context, t *Takeover) (own remains, others []remains, err error) {
+func (p *Promoter) readRemains(ctx context.Context, t *Promotion) (own remains, others []remains, err error) {
 	own.cluster = t.Cluster.Name
 	if own.trash, err = t.Pool().Deletions(ctx, t.ImageName); err != nil {
 		return own, nil, t.Cluster.Unreadable("read the trash", err)
@@ -50,7 +50,7 @@ func (p *Promoter) readRemains(ctx context.Context, t *Takeover) (own remains, o
 }
 
 // readNewestCopy returns the copy that went to the trash last, and its entry there. Both are zero if there is none.
-func (t *Takeover) readNewestCopy(ctx context.Context, own remains) (rbd.DeletedCopy, rbd.Deletion, error) {
+func (t *Promotion) readNewestCopy(ctx context.Context, own remains) (rbd.DeletedCopy, rbd.Deletion, error) {
 	copies := volume.Filter(own.trash, func(entry rbd.Deletion) bool { return entry.IsCopy })
 	if len(copies) == 0 {
 		return rbd.DeletedCopy{}, rbd.Deletion{}, nil
@@ -61,7 +61,7 @@ func (t *Takeover) readNewestCopy(ctx context.Context, own remains) (rbd.Deleted
 }
 
 // findInTrash plans to undelete the copy of a volume that has no image, or refuses the volume.
-func (p *Promoter) findInTrash(ctx context.Context, t *Takeover) error {
+func (p *Promoter) findInTrash(ctx context.Context, t *Promotion) error {
 	if t.Image.Exists() {
 		return nil
 	}
@@ -115,13 +115,13 @@ func checkNoOriginal(s *volume.Side, all []remains, copyCreated time.Time) error
 	return nil
 }
 
-func (t *Takeover) refuseTrash(why string) error {
+func (t *Promotion) refuseTrash(why string) error {
 	return obstacle.Refuse("%s has no image %s, and %s. If the volume has recovery points, choose one with --as-of "+
 		"(%s)", t.Cluster.Name, t.Spec(), why, volume.TrashPage)
 }
 
 // planUndeletion decides which data of the copy in the trash is from one time.
-func (t *Takeover) planUndeletion(ctx context.Context) error {
+func (t *Promotion) planUndeletion(ctx context.Context) error {
 	i := t.trashed
 	newest := i.Newest()
 	complete, hasCompleteData := i.NewestComplete()
@@ -160,7 +160,7 @@ func (t *Takeover) planUndeletion(ctx context.Context) error {
 
 // AcceptDeleted lets a volume without an image pass the PlanningSteps. The caller then has to call UndeleteFrom. It
 // refuses the volume if rbd-mirror is about to copy it again.
-func (p *Promoter) AcceptDeleted(ctx context.Context, t *Takeover) error {
+func (p *Promoter) AcceptDeleted(ctx context.Context, t *Promotion) error {
 	if t.Image.Exists() {
 		return nil
 	}
@@ -183,20 +183,20 @@ func (p *Promoter) AcceptDeleted(ctx context.Context, t *Takeover) error {
 
 // UndeleteFrom gives a deleted volume the data of a recovery point. The image is never smaller than the last copy,
 // because the PVC already has that size.
-func (t *Takeover) UndeleteFrom(point rbd.Kept, at rbd.DataTime) {
+func (t *Promotion) UndeleteFrom(point rbd.Kept, at rbd.DataTime) {
 	t.undeletion = &rbd.Origin{
 		ImageID: point.ID, Snapshot: point.Snapshot, NeedsCopy: true, Size: max(point.Size, t.trashed.Size),
 	}
 	t.DataTime = at
 }
 
-func (t *Takeover) needsUndeletion() bool { return t.undeletion != nil }
+func (t *Promotion) needsUndeletion() bool { return t.undeletion != nil }
 
 // isCopiedBack returns whether the undeletion has to copy the data, which takes long for a large volume.
-func (t *Takeover) isCopiedBack() bool { return t.needsUndeletion() && t.undeletion.NeedsCopy }
+func (t *Promotion) isCopiedBack() bool { return t.needsUndeletion() && t.undeletion.NeedsCopy }
 
 // showUndeletion tells the user which data a volume gets from the trash.
-func (p *Promoter) showUndeletion(t *Takeover) {
+func (p *Promoter) showUndeletion(t *Promotion) {
 	p.Say(t, "its original has been deleted, so %s takes the copy out of its trash", t.Cluster.Name)
 	p.ShowPlan(t)
 	if t.trashed.IsHalfCopied() {
@@ -211,7 +211,7 @@ func (p *Promoter) showUndeletion(t *Takeover) {
 }
 
 // undelete gives the volume a primary image with the planned data.
-func (p *Promoter) undelete(ctx context.Context, t *Takeover) error {
+func (p *Promoter) undelete(ctx context.Context, t *Promotion) error {
 	ctx = p.ForLongRequest(ctx)
 	if t.isCopiedBack() {
 		if err := p.copyBack(ctx, t); err != nil {
@@ -241,7 +241,7 @@ func (p *Promoter) undelete(ctx context.Context, t *Takeover) error {
 }
 
 // copyBack copies the planned data into a new image, which then becomes the one to undelete.
-func (p *Promoter) copyBack(ctx context.Context, t *Takeover) error {
+func (p *Promoter) copyBack(ctx context.Context, t *Promotion) error {
 	err := p.Change(ctx, t.Side, "copy its data into a new image", func() error {
 		id, err := t.Pool().CopyForUndeletion(ctx, t.ImageName, *t.undeletion)
 		if err != nil {

@@ -19,7 +19,7 @@ import (
 // doubt about a consistency group is in forced_sets.go.
 
 // findDoubts adds the doubts that don't depend on which data the volume gets.
-func (p *Promoter) findDoubts(ctx context.Context, t *Takeover) error {
+func (p *Promoter) findDoubts(ctx context.Context, t *Promotion) error {
 	if err := p.doubtIfTakenOver(ctx, t); err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func (p *Promoter) findDoubts(ctx context.Context, t *Takeover) error {
 }
 
 // doubtIfTakenOver doubts an image that the application has left behind for the other cluster.
-func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Takeover) error {
+func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Promotion) error {
 	record, err := t.failoverInLost(ctx)
 	if err != nil {
 		return err
@@ -67,12 +67,12 @@ func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Takeover) error {
 // doubtIfNothingMoves doubts volumes that are all primary already, while nothing is known about the other cluster. The
 // user expects the application to be there, so a failover that this cluster has never heard of may have moved it. That
 // doesn't apply beside volumes that do move, because a pair of clusters can mirror in both directions.
-func (p *Promoter) doubtIfNothingMoves(_ context.Context, takeovers []*Takeover) error {
-	hasMoved := func(t *Takeover) bool { return t.Image.Phase() != rbd.Primary || t.LastForcedFailover() != nil }
-	if slices.ContainsFunc(takeovers, hasMoved) {
+func (p *Promoter) doubtIfNothingMoves(_ context.Context, promotions []*Promotion) error {
+	hasMoved := func(t *Promotion) bool { return t.Image.Phase() != rbd.Primary || t.LastForcedFailover() != nil }
+	if slices.ContainsFunc(promotions, hasMoved) {
 		return nil
 	}
-	for _, t := range takeovers {
+	for _, t := range promotions {
 		if t.Peer != nil || t.isOutdated {
 			continue
 		}
@@ -90,7 +90,7 @@ func (p *Promoter) doubtIfNothingMoves(_ context.Context, takeovers []*Takeover)
 
 // failoverInLost returns the record of a forced failover to the other cluster, or nil. If that cluster doesn't answer,
 // it is the one that the volume agent has last seen there.
-func (t *Takeover) failoverInLost(ctx context.Context) (*volume.FailoverRecord, error) {
+func (t *Promotion) failoverInLost(ctx context.Context) (*volume.FailoverRecord, error) {
 	if t.Peer != nil && !t.Peer.Image.IsPrimary() && !t.Peer.Image.Newest().IsOwn() {
 		// Its image is a copy, so it has no data of its own.
 		return nil, nil
@@ -104,7 +104,7 @@ func (t *Takeover) failoverInLost(ctx context.Context) (*volume.FailoverRecord, 
 }
 
 // isPrimaryInLost goes by the last report of the other cluster's rbd-mirror if its Ceph doesn't answer.
-func (t *Takeover) isPrimaryInLost(ctx context.Context) bool {
+func (t *Promotion) isPrimaryInLost(ctx context.Context) bool {
 	if t.Peer != nil {
 		return t.Peer.Image.IsPrimary()
 	}
@@ -114,7 +114,7 @@ func (t *Takeover) isPrimaryInLost(ctx context.Context) bool {
 }
 
 // doubtIfInUse doubts a volume that a pod in the other cluster uses, or may use.
-func (p *Promoter) doubtIfInUse(ctx context.Context, t *Takeover) {
+func (p *Promoter) doubtIfInUse(ctx context.Context, t *Promotion) {
 	doubt := volume.Doubt{
 		Kind: volume.InUseDoubt,
 		Remedy: fmt.Sprintf("If Ceph works in %s, stop the application there, and fail over without --force, which "+
@@ -135,7 +135,7 @@ func (p *Promoter) doubtIfInUse(ctx context.Context, t *Takeover) {
 
 // podInLost returns the name of a pod that uses the volume in the other cluster, or "" if there is none or that cluster
 // is down.
-func (p *Promoter) podInLost(ctx context.Context, t *Takeover) (string, error) {
+func (p *Promoter) podInLost(ctx context.Context, t *Promotion) (string, error) {
 	if volume.IsDenied(p.Lost.Err) {
 		return "", p.Lost.Err
 	}
@@ -153,7 +153,7 @@ func (p *Promoter) podInLost(ctx context.Context, t *Takeover) (string, error) {
 }
 
 // doubtIfDamaged doubts the newest copy, or the part of a set that the volume gets instead.
-func (t *Takeover) doubtIfDamaged() {
+func (t *Promotion) doubtIfDamaged() {
 	last := t.Owner.Verification
 	switch {
 	case t.Image.IsPrimary():
@@ -166,7 +166,7 @@ func (t *Takeover) doubtIfDamaged() {
 }
 
 // DoubtIfPointDamaged doubts a recovery point that can have the damage which a verification has found.
-func (t *Takeover) DoubtIfPointDamaged(point records.Point) {
+func (t *Promotion) DoubtIfPointDamaged(point records.Point) {
 	if point.IsDamaged || t.Owner.Verification.MayHaveDamaged(point.Time) {
 		t.Owner.AddDoubt(volume.Doubt{Kind: volume.DamagedDoubt, Text: fmt.Sprintf("a verification has found damage "+
 			"in the copy, which the data of %s can have too", point.DataTime)})

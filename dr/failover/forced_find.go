@@ -18,7 +18,7 @@ import (
 
 // Find returns the protected volumes of the surviving cluster, and an error for each one that it has to leave
 // out.
-func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeover, error) {
+func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Promotion, error) {
 	probed := make(chan *volume.Inventory, 1)
 	go func() {
 		ctx, cancel := context.WithTimeoutCause(ctx, probeTimeout,
@@ -46,7 +46,7 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 	}
 	peers := p.peersIn(lost)
 
-	var takeovers []*Takeover
+	var promotions []*Promotion
 	errs := []error{run.CheckNames(p.Runner, found, volume.IsProtected)}
 	for _, v := range found {
 		switch {
@@ -58,7 +58,7 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 			}
 			if err == nil {
 				peer := peers[v.To.Spec()]
-				takeovers = append(takeovers, &Takeover{Side: v.To, Peer: peer, InLost: peer})
+				promotions = append(promotions, &Promotion{Side: v.To, Peer: peer, InLost: peer})
 			}
 			errs = append(errs, volume.FailureOf(v, err))
 		case len(p.Names) > 0:
@@ -70,16 +70,16 @@ func (p *Promoter) Find(ctx context.Context, from, to volume.Cluster) ([]*Takeov
 		}
 	}
 	p.takenNames = p.accountFor(ctx, claims, survivor, found)
-	for _, t := range takeovers {
+	for _, t := range promotions {
 		if t.Peer != nil && t.Peer.Binding() == pvc.Replaced {
 			p.takenNames.Insert(t.Owner.Key)
 		}
 	}
 	err := errors.Join(errs...)
-	if len(takeovers) == 0 && err == nil {
+	if len(promotions) == 0 && err == nil {
 		return nil, run.NothingSelectedError(p.Runner, found, "protected volume")
 	}
-	return takeovers, err
+	return promotions, err
 }
 
 // adviseOnOrder reminds the user that the surviving cluster comes second, if the second cluster doesn't answer.
@@ -111,7 +111,7 @@ func (p *Promoter) warnOfAnswer(lost *volume.Inventory) {
 		"data. With --force, the volumes become writable in both clusters.", lost.Name)
 }
 
-func (p *Promoter) read(ctx context.Context, t *Takeover) error {
+func (p *Promoter) read(ctx context.Context, t *Promotion) error {
 	if err := t.CheckUnmanaged(ctx); err != nil {
 		return err
 	}
@@ -125,13 +125,13 @@ func (p *Promoter) read(ctx context.Context, t *Takeover) error {
 }
 
 // chooseReleased leaves out the released volumes, unless the user has asked for them.
-func (p *Promoter) chooseReleased(_ context.Context, takeovers []*Takeover) error {
-	for _, t := range takeovers {
+func (p *Promoter) chooseReleased(_ context.Context, promotions []*Promotion) error {
+	for _, t := range promotions {
 		t.Owner.Release = t.findRelease(time.Now())
 	}
 	var errs []error
-	remaining := slices.Clone(takeovers)
-	for _, t := range volume.Filter(takeovers, func(t *Takeover) bool { return t.Owner.Release != nil }) {
+	remaining := slices.Clone(promotions)
+	for _, t := range volume.Filter(promotions, func(t *Promotion) bool { return t.Owner.Release != nil }) {
 		isMoving, err := p.isMoving(t.Owner)
 		switch {
 		case err != nil:
@@ -142,9 +142,9 @@ func (p *Promoter) chooseReleased(_ context.Context, takeovers []*Takeover) erro
 		default:
 			p.staying = append(p.staying, t.Owner)
 		}
-		remaining = slices.DeleteFunc(remaining, func(other *Takeover) bool { return other == t })
+		remaining = slices.DeleteFunc(remaining, func(other *Promotion) bool { return other == t })
 	}
-	errs = append(errs, leaveBehind(p.Runner, p.Released, p.staying, len(takeovers), p.describeRemedy))
+	errs = append(errs, leaveBehind(p.Runner, p.Released, p.staying, len(promotions), p.describeRemedy))
 	for _, t := range remaining {
 		t.claimErr = t.CheckOneVolumePerClaim(objectsOf(volume.Destinations(remaining)))
 	}
@@ -180,7 +180,7 @@ func (p *Promoter) describeRemedy(v *volume.Volume) string {
 
 // findRelease is like volume.Pair.FindRelease, but works without the image in the other cluster. If that cluster's API
 // server answers, its objects are used, because they are more recent than the last record.
-func (t *Takeover) findRelease(now time.Time) *pvc.Release {
+func (t *Promotion) findRelease(now time.Time) *pvc.Release {
 	if t.IsRenamed() {
 		// The volume only had no PVC between its two names.
 		return nil
@@ -194,7 +194,7 @@ func (t *Takeover) findRelease(now time.Time) *pvc.Release {
 
 // retireStaying deletes the standby PVCs of the released volumes that stay behind. A failure is only a warning, because
 // it must not keep the other volumes from being promoted.
-func (p *Promoter) retireStaying(ctx context.Context, _ []*Takeover) error {
+func (p *Promoter) retireStaying(ctx context.Context, _ []*Promotion) error {
 	standbys := volume.Filter(p.staying, func(v *volume.Volume) bool { return !v.To.Image.IsPrimary() })
 	for _, err := range volume.SplitErrors(change.Retire(ctx, p.Runner, standbys)) {
 		p.Warn("an application may still find the PVC of a released volume: %v", err)

@@ -16,7 +16,7 @@ import (
 )
 
 // finishPromotion makes a primary image writable if its promotion was killed just before the end.
-func (p *Promoter) finishPromotion(ctx context.Context, t *Takeover) error {
+func (p *Promoter) finishPromotion(ctx context.Context, t *Promotion) error {
 	ctx = p.ForLongRequest(ctx)
 	if err := t.readPromoted(ctx); err != nil {
 		return err
@@ -33,7 +33,7 @@ func (p *Promoter) finishPromotion(ctx context.Context, t *Takeover) error {
 }
 
 // readPromoted reads an image that has been promoted, and refuses it if it is no longer primary.
-func (t *Takeover) readPromoted(ctx context.Context) error {
+func (t *Promotion) readPromoted(ctx context.Context) error {
 	if err := observe.ReadImage(ctx, t.Side); err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (t *Takeover) readPromoted(ctx context.Context) error {
 // endSharedHistory replaces the snapshots of an image that was promoted from a complete copy of its peer's demotion.
 // Ceph would take that for a planned failover and let the peer follow, although nothing has checked the peer for writes
 // after its demotion.
-func (p *Promoter) endSharedHistory(ctx context.Context, t *Takeover) error {
+func (p *Promoter) endSharedHistory(ctx context.Context, t *Promotion) error {
 	record := t.LastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return nil
@@ -63,7 +63,7 @@ func (p *Promoter) endSharedHistory(ctx context.Context, t *Takeover) error {
 }
 
 // HandToPods tells the user that the volume is ready, and removes what could delay its pods.
-func (p *Promoter) HandToPods(ctx context.Context, t *Takeover) error {
+func (p *Promoter) HandToPods(ctx context.Context, t *Promotion) error {
 	if t.usableErr != nil {
 		// The user is told to delete the PersistentVolume, so the next run has to find it in the image. It is missing
 		// there if the mirroring was set up by hand.
@@ -84,7 +84,7 @@ func (p *Promoter) HandToPods(ctx context.Context, t *Takeover) error {
 }
 
 // Schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept.
-func (p *Promoter) Schedule(ctx context.Context, t *Takeover) error {
+func (p *Promoter) Schedule(ctx context.Context, t *Promotion) error {
 	ctx = p.ForLongRequest(ctx)
 	ensure := change.EnsureSchedule
 	if t.IsUnscheduled {
@@ -100,8 +100,8 @@ func (p *Promoter) Schedule(ctx context.Context, t *Takeover) error {
 
 // WarnOfClosedWayBack tells the user if the volumes that are now primary can't be mirrored to the lost cluster when it
 // returns.
-func (p *Promoter) WarnOfClosedWayBack(ctx context.Context, takeovers []*Takeover) {
-	for _, t := range takeovers {
+func (p *Promoter) WarnOfClosedWayBack(ctx context.Context, promotions []*Promotion) {
+	for _, t := range promotions {
 		isPromoted := t.Image.IsPrimary() || p.DryRun
 		if !isPromoted || !observe.OnlyReceives(ctx, t.Side) {
 			continue

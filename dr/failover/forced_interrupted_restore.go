@@ -10,7 +10,7 @@ import (
 
 // refuseInterruptedRestore refuses an image that package restore has left hidden. Finishing its restore here could
 // leave the application's other volumes with their newest data. The way back to a set is this command's own work.
-func refuseInterruptedRestore(ctx context.Context, t *Takeover) error {
+func refuseInterruptedRestore(ctx context.Context, t *Promotion) error {
 	if err := t.ReadInterruptedRestore(ctx); err != nil {
 		return err
 	}
@@ -21,7 +21,7 @@ func refuseInterruptedRestore(ctx context.Context, t *Takeover) error {
 }
 
 // ReadInterruptedRestore sets InterruptedRestore. It has to be called before the PromotionSteps.
-func (t *Takeover) ReadInterruptedRestore(ctx context.Context) error {
+func (t *Promotion) ReadInterruptedRestore(ctx context.Context) error {
 	if t.Image.Phase() != rbd.Restoring {
 		return nil
 	}

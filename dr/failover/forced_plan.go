@@ -18,7 +18,7 @@ import (
 )
 
 // check refuses a volume that has no data to promote.
-func (p *Promoter) check(ctx context.Context, t *Takeover) error {
+func (p *Promoter) check(ctx context.Context, t *Promotion) error {
 	if t.claimErr == nil {
 		t.claimErr = t.CheckClaimable(ctx)
 	}
@@ -53,7 +53,7 @@ func (p *Promoter) check(ctx context.Context, t *Takeover) error {
 }
 
 // readVerification also asks the other cluster if that answers, because a result is recorded there first.
-func (t *Takeover) readVerification(ctx context.Context) {
+func (t *Promotion) readVerification(ctx context.Context) {
 	verified := *t.Side
 	if t.trashed.Exists() {
 		verified.Image = t.trashed
@@ -67,7 +67,7 @@ func (t *Takeover) readVerification(ctx context.Context) {
 
 // checkPromotable returns nil for an image that is already primary, that has consistent data to promote, or that is
 // about to be undeleted.
-func (t *Takeover) checkPromotable() error {
+func (t *Promotion) checkPromotable() error {
 	if t.needsUndeletion() {
 		return nil
 	}
@@ -98,7 +98,7 @@ func (t *Takeover) checkPromotable() error {
 
 // readPeer reads the image in the other cluster, which has the exact time of each snapshot. It forgets the peer if that
 // fails, because Ceph can be down although the API server answers.
-func (t *Takeover) readPeer(ctx context.Context) {
+func (t *Promotion) readPeer(ctx context.Context) {
 	if t.Peer == nil {
 		return
 	}
@@ -112,7 +112,7 @@ func (t *Takeover) readPeer(ctx context.Context) {
 
 // timeOfCopy returns the time of the newest complete copy, which has to exist. After an interrupted run, rbd-mirror no
 // longer reports that time, so it comes from the annotation.
-func (t *Takeover) timeOfCopy() rbd.DataTime {
+func (t *Promotion) timeOfCopy() rbd.DataTime {
 	var peer rbd.Image
 	if t.Peer != nil {
 		peer = t.Peer.Image
@@ -129,12 +129,12 @@ func (t *Takeover) timeOfCopy() rbd.DataTime {
 // fails: without the report the user sees an upper bound, and the next step finds any other error again.
 //
 // That can take half a minute, for which all volumes have to wait. So it is skipped if fewer than a tenth would gain.
-func (p *Promoter) awaitReports(ctx context.Context, takeovers []*Takeover) error {
-	waiting := volume.Filter(takeovers, func(t *Takeover) bool { return t.expectsReport() && !p.hasRecentSet(t) })
-	if 10*len(waiting) < len(takeovers) {
+func (p *Promoter) awaitReports(ctx context.Context, promotions []*Promotion) error {
+	waiting := volume.Filter(promotions, func(t *Promotion) bool { return t.expectsReport() && !p.hasRecentSet(t) })
+	if 10*len(waiting) < len(promotions) {
 		return nil
 	}
-	_ = run.Await(ctx, p.Runner, min(p.Timeout, reportTimeout), waiting, func(t *Takeover) error {
+	_ = run.Await(ctx, p.Runner, min(p.Timeout, reportTimeout), waiting, func(t *Promotion) error {
 		if !t.expectsReport() {
 			return nil
 		}
@@ -151,7 +151,7 @@ func (p *Promoter) awaitReports(ctx context.Context, takeovers []*Takeover) erro
 
 // expectsReport returns whether the next report of rbd-mirror should replace the upper bound for the time of the copy
 // with an exact time.
-func (t *Takeover) expectsReport() bool {
+func (t *Promotion) expectsReport() bool {
 	isPromotableCopy := t.needsPromotion() && t.checkPromotable() == nil
 	if !isPromotableCopy || t.Image.Report.State != rbd.Replaying {
 		return false
@@ -161,7 +161,7 @@ func (t *Takeover) expectsReport() bool {
 }
 
 // plan decides which data a copy gets.
-func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
+func (p *Promoter) plan(ctx context.Context, t *Promotion) error {
 	if err := t.checkPromotable(); err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func (p *Promoter) plan(ctx context.Context, t *Takeover) error {
 }
 
 // showData tells the user which data a volume gets from its promotion.
-func (p *Promoter) showData(t *Takeover) {
+func (p *Promoter) showData(t *Promotion) {
 	t.Owner.DataTime = new(t.finalTime())
 	if !t.goesBack() {
 		p.SayDetail(t, "%s has the data as of %s", t.Cluster.Name, t.DataTime)
@@ -206,7 +206,7 @@ func (p *Promoter) showData(t *Takeover) {
 }
 
 // ShowPlan tells the user the time of a copy's data, and warns of any doubts about that data.
-func (p *Promoter) ShowPlan(t *Takeover) {
+func (p *Promoter) ShowPlan(t *Promotion) {
 	p.Wording.ShowData(t)
 	if t.IsRenamed() {
 		p.Say(t, "its PVC has been renamed in %s, so this PVC replaces %s in %s", p.Lost.Name, t.FormerName(),
@@ -237,7 +237,7 @@ func (p *Promoter) ShowPlan(t *Takeover) {
 }
 
 // showInterrupted tells the user which data an interrupted run has chosen for an image that it has changed.
-func (p *Promoter) showInterrupted(t *Takeover) {
+func (p *Promoter) showInterrupted(t *Promotion) {
 	if earlier := t.LastForcedFailover(); earlier != nil {
 		t.DataTime = earlier.Data
 		t.unfinishedSnapshots = earlier.UnfinishedSnapshots
@@ -246,13 +246,13 @@ func (p *Promoter) showInterrupted(t *Takeover) {
 }
 
 // showAndConfirm shows what will happen to each volume. It only asks if there is a copy to promote.
-func (p *Promoter) showAndConfirm(ctx context.Context, takeovers []*Takeover) error {
+func (p *Promoter) showAndConfirm(ctx context.Context, promotions []*Promotion) error {
 	// The user should know before the question which volumes stay behind.
 	for _, refusal := range volume.SplitErrors(p.Report().Err()) {
 		p.PrintLike("refusal", refusal.Error())
 	}
-	var copies []*Takeover
-	for _, t := range takeovers {
+	var copies []*Promotion
+	for _, t := range promotions {
 		t.doubtIfDamaged()
 		switch t.Image.Phase() {
 		case rbd.CompleteCopy, rbd.HalfCopied, rbd.Demoted, rbd.Orphaned, rbd.Hidden:
@@ -276,10 +276,10 @@ func (p *Promoter) showAndConfirm(ctx context.Context, takeovers []*Takeover) er
 		}
 	}
 	if len(copies) > 0 {
-		p.warnOfAllCopies(ctx, copies, takeovers)
+		p.warnOfAllCopies(ctx, copies, promotions)
 	}
-	run.SettleDoubts(p.Runner, takeovers, "use these volumes in "+takeovers[0].Cluster.Name)
-	if !slices.ContainsFunc(copies, func(t *Takeover) bool { return t.Owner.IsActive() }) {
+	run.SettleDoubts(p.Runner, promotions, "use these volumes in "+promotions[0].Cluster.Name)
+	if !slices.ContainsFunc(copies, func(t *Promotion) bool { return t.Owner.IsActive() }) {
 		p.EndDigest()
 		return nil
 	}
@@ -289,11 +289,11 @@ func (p *Promoter) showAndConfirm(ctx context.Context, takeovers []*Takeover) er
 }
 
 // warnOfAllCopies shows what concerns the copies together. They are among all of the command's volumes.
-func (p *Promoter) warnOfAllCopies(ctx context.Context, copies, all []*Takeover) {
+func (p *Promoter) warnOfAllCopies(ctx context.Context, copies, all []*Promotion) {
 	p.ShowTimes(withEarlierRuns(copies, all))
 	risk.WarnOfPartialGroups(ctx, p.Runner, volume.Destinations(all))
 	// The user may have named the wrong cluster as the lost one, and each pool can have a different peer.
-	if i := slices.IndexFunc(copies, func(t *Takeover) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
+	if i := slices.IndexFunc(copies, func(t *Promotion) bool { return t.Image.Report.HasLivePeer() }); i >= 0 {
 		p.Warn("the peer of pool %s was still connected to %s a moment ago. Make sure that "+
 			"it is the cluster that is down.", copies[i].PoolName, copies[i].Cluster.Name)
 	}

@@ -24,7 +24,7 @@ import (
 
 // recordFailover annotates the PersistentVolume, and creates the objects that are missing. It keeps its errors for the
 // last step, because a write that Kubernetes denies is no reason to leave the image behind.
-func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
+func (p *Promoter) recordFailover(ctx context.Context, t *Promotion) {
 	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
 	switch record := t.LastForcedFailover(); {
 	case !t.Image.IsPrimary():
@@ -64,7 +64,7 @@ func (p *Promoter) recordFailover(ctx context.Context, t *Takeover) {
 
 // recordDataTime corrects the annotation of the failover after the image has been given other data. Like
 // recordFailover, it keeps its error for the last step.
-func (p *Promoter) recordDataTime(ctx context.Context, t *Takeover, at rbd.DataTime) {
+func (p *Promoter) recordDataTime(ctx context.Context, t *Promotion, at rbd.DataTime) {
 	record := t.LastForcedFailover()
 	if record == nil {
 		record = &volume.FailoverRecord{At: time.Now().UTC().Truncate(time.Second), ImageID: t.Image.ID}
@@ -76,7 +76,7 @@ func (p *Promoter) recordDataTime(ctx context.Context, t *Takeover, at rbd.DataT
 	}
 }
 
-func (t *Takeover) newRecord(now time.Time) volume.FailoverRecord {
+func (t *Promotion) newRecord(now time.Time) volume.FailoverRecord {
 	complete, _ := t.Image.NewestComplete()
 	record := volume.FailoverRecord{
 		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.DataTime,
@@ -96,7 +96,7 @@ func (t *Takeover) newRecord(now time.Time) volume.FailoverRecord {
 
 // saveData saves the right data of a half-copied image, before the promotion deletes the snapshot that has it. For
 // any other copy that goes back to a set, it saves that data, so that a set that is unusable leaves the copy as it is.
-func (p *Promoter) saveData(ctx context.Context, t *Takeover) error {
+func (p *Promoter) saveData(ctx context.Context, t *Promotion) error {
 	switch {
 	case t.recovery != nil:
 		return save(p.ForLongRequest(ctx), p.Runner, t.Side, *t.recovery)
@@ -116,17 +116,17 @@ func (p *Promoter) saveData(ctx context.Context, t *Takeover) error {
 // That order matters. The restart ends the reports with the exact time of each copy, and if the link returns, the new
 // daemon can replace the snapshot of an interrupted transfer. But Ceph 18 saves an image by copying it, which the other
 // volumes can't wait for, so the restart goes ahead after preparationTimeout.
-func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) error {
+func (p *Promoter) beginPromotions(ctx context.Context, promotions []*Promotion) error {
 	p.fence, p.handover = newFence(p.Runner), newHandover(p.Runner)
 	p.deletedNames = sets.New[types.NamespacedName]()
-	for _, t := range volume.Filter(takeovers, (*Takeover).needsUndeletion) {
+	for _, t := range volume.Filter(promotions, (*Promotion).needsUndeletion) {
 		if len(p.Namesakes(t.Owner)) > 0 {
 			p.deletedNames.Insert(t.Owner.Key)
 		}
 	}
 	var copies []*volume.Side
-	bySpeed := map[bool][]*Takeover{}
-	for _, t := range takeovers {
+	bySpeed := map[bool][]*Promotion{}
+	for _, t := range promotions {
 		t.prepared, t.isSlow = make(chan struct{}), t.recovery != nil || t.isCopiedBack()
 		bySpeed[t.isSlow] = append(bySpeed[t.isSlow], t)
 		if t.needsPromotion() {
@@ -134,7 +134,7 @@ func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) e
 		}
 	}
 	for _, group := range bySpeed {
-		go volume.CallConcurrently(volume.MaxParallel, group, func(t *Takeover) error {
+		go volume.CallConcurrently(volume.MaxParallel, group, func(t *Promotion) error {
 			defer close(t.prepared)
 			t.preparationErr = p.prepare(ctx, t)
 			return nil
@@ -147,7 +147,7 @@ func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) e
 		return nil
 	}
 	asked := time.Now()
-	for _, t := range takeovers {
+	for _, t := range promotions {
 		select {
 		case <-t.prepared:
 		case <-timeout.Done():
@@ -160,7 +160,7 @@ func (p *Promoter) beginPromotions(ctx context.Context, takeovers []*Takeover) e
 	return nil
 }
 
-func (p *Promoter) prepare(ctx context.Context, t *Takeover) error {
+func (p *Promoter) prepare(ctx context.Context, t *Promotion) error {
 	if t.needsUndeletion() {
 		// Its record needs the ID of an image that may not exist yet.
 		return nil
@@ -172,7 +172,7 @@ func (p *Promoter) prepare(ctx context.Context, t *Takeover) error {
 	return p.saveData(ctx, t)
 }
 
-func awaitPreparation(_ context.Context, t *Takeover) error {
+func awaitPreparation(_ context.Context, t *Promotion) error {
 	<-t.prepared
 	return t.preparationErr
 }
@@ -180,7 +180,7 @@ func awaitPreparation(_ context.Context, t *Takeover) error {
 // promote makes one attempt to promote a copy. A link that still works can deliver more data at any time, so Ceph is
 // only asked to promote the snapshot of the plan. If the copy has moved on, the attempt ends with a pending error, and
 // the next one plans again.
-func (p *Promoter) promote(ctx context.Context, t *Takeover) error {
+func (p *Promoter) promote(ctx context.Context, t *Promotion) error {
 	ctx = p.ForLongRequest(ctx)
 	before := t.Image
 	if err := observe.ReadImage(ctx, t.Side); err != nil {
@@ -213,12 +213,12 @@ func (p *Promoter) promote(ctx context.Context, t *Takeover) error {
 
 // canTransferChangeSaved returns whether rbd-mirror has been copying a user snapshot. Unlike other data, that ends up
 // in the snapshot that was saved.
-func (t *Takeover) canTransferChangeSaved() bool {
+func (t *Promotion) canTransferChangeSaved() bool {
 	return slices.ContainsFunc(t.Image.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID > t.plannedComplete })
 }
 
 // planAgain repeats the plan for a copy that has changed. If it has a different result, it shows that and prepares it.
-func (p *Promoter) planAgain(ctx context.Context, t *Takeover) error {
+func (p *Promoter) planAgain(ctx context.Context, t *Promotion) error {
 	from, recovery := t.plannedFrom, t.recovery
 	t.readPeer(ctx)
 	if err := p.plan(ctx, t); err != nil {
@@ -237,7 +237,7 @@ func (p *Promoter) planAgain(ctx context.Context, t *Takeover) error {
 
 // unblockWhenStuck gets rbd-mirror out of the way whenever it has held up this promotion for promotionTimeout. stop
 // ends that, and waits for a restart that has begun.
-func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Takeover) (stop func()) {
+func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Promotion) (stop func()) {
 	attempt, end := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -253,7 +253,7 @@ func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Takeover) (stop func
 }
 
 // promoteAsPlanned makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
-func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Takeover) error {
+func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Promotion) error {
 	if err := p.checkIdle(ctx, t); err != nil {
 		return err
 	}
@@ -286,7 +286,7 @@ func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Takeover) error {
 
 // checkIdle returns a pending error while a client could still change the image. Ceph waits for rbd-mirror itself,
 // except if the snapshot that the daemon is copying is a demotion.
-func (p *Promoter) checkIdle(ctx context.Context, t *Takeover) error {
+func (p *Promoter) checkIdle(ctx context.Context, t *Promotion) error {
 	if t.Image.Newest().IsOrphan() {
 		// An earlier promotion can still be running.
 		if err := observe.CheckNoClient(ctx, t.Side); err != nil {
@@ -305,7 +305,7 @@ func (p *Promoter) checkIdle(ctx context.Context, t *Takeover) error {
 
 // hideIfRewritten hides an image that doesn't get its final data from the promotion. For a half-copied one, it notes
 // what will have to be written back. For any other image, it undoes what an earlier attempt has prepared.
-func (p *Promoter) hideIfRewritten(ctx context.Context, t *Takeover) error {
+func (p *Promoter) hideIfRewritten(ctx context.Context, t *Promotion) error {
 	if t.recovery == nil && t.setPoint == nil {
 		return change.EndRecovery(ctx, p.Runner, t.Side)
 	}

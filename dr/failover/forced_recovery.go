@@ -48,7 +48,7 @@ func save(ctx context.Context, r *run.Runner, s *volume.Side, recovery rbd.Recov
 
 // restoreData writes the saved data back into a primary image, and ends the recovery. It only writes to a hidden image,
 // because a pod may have written newer data to any other one.
-func (p *Promoter) restoreData(ctx context.Context, t *Takeover) error {
+func (p *Promoter) restoreData(ctx context.Context, t *Promotion) error {
 	savedName := rbd.SavedName(t.ImageName)
 	return p.revealAfter(ctx, t, func(ctx context.Context, saved rbd.Saved) error {
 		switch {
@@ -67,14 +67,14 @@ func (p *Promoter) restoreData(ctx context.Context, t *Takeover) error {
 	})
 }
 
-func (p *Promoter) writeSavedData(ctx context.Context, t *Takeover) error {
+func (p *Promoter) writeSavedData(ctx context.Context, t *Promotion) error {
 	return p.Change(ctx, t.Side, "write the saved data back",
 		func() error { return t.Pool().Restore(ctx, t.OpenName(), rbd.SavedName(t.ImageName)) })
 }
 
 // RestorePoint gives a hidden primary image the data of the point that has been saved for it, and reveals it. It
 // returns the point that keeps the overwritten data, or nil if it hasn't overwritten any.
-func (p *Promoter) RestorePoint(ctx context.Context, t *Takeover) (discarded *records.PointSummary, err error) {
+func (p *Promoter) RestorePoint(ctx context.Context, t *Promotion) (discarded *records.PointSummary, err error) {
 	err = p.revealAfter(ctx, t, func(ctx context.Context, saved rbd.Saved) error {
 		if saved.Point == nil {
 			return fmt.Errorf("image %s/%s is no longer the clone of its recovery point", t.PoolName,
@@ -98,7 +98,7 @@ func (p *Promoter) RestorePoint(ctx context.Context, t *Takeover) (discarded *re
 }
 
 // IsUnverified applies the rule for the agent's recovery points to the data that the promotion gives a copy.
-func (t *Takeover) IsUnverified(ctx context.Context) bool {
+func (t *Promotion) IsUnverified(ctx context.Context) bool {
 	restarted, err := observe.LastRestart(ctx, t.Side)
 	isVerified := points.IsVerified(t.Owner.Verification, rbd.ParseTime(t.Image.Created), restarted)
 	return err != nil || t.MayBeTorn() || !isVerified
@@ -107,7 +107,7 @@ func (t *Takeover) IsUnverified(ctx context.Context) bool {
 // revealAfter calls writeBack if the saved image still has data for the volume's primary image. It then reveals the
 // image, removes the saved one, and reads the image again, because its snapshots and its size can have changed.
 func (p *Promoter) revealAfter(
-	ctx context.Context, t *Takeover, writeBack func(context.Context, rbd.Saved) error,
+	ctx context.Context, t *Promotion, writeBack func(context.Context, rbd.Saved) error,
 ) error {
 	ctx = p.ForLongRequest(ctx)
 	// The script of an interrupted run can still be restoring the image. This check has to come before the saved image

@@ -10,7 +10,7 @@ import (
 
 // restrict gives the image with this ID the volume's restrictions, before that image is promoted or undeleted. A copy
 // usually has them already, so this rarely writes. It never changes a primary image, whose restrictions are the newest.
-func (p *Promoter) restrict(ctx context.Context, t *Takeover, imageID string) error {
+func (p *Promoter) restrict(ctx context.Context, t *Promotion, imageID string) error {
 	if t.Peer != nil && !t.needsUndeletion() {
 		if pair := (volume.Pair{From: t.Peer, To: t.Side}); pair.SendsRestrictions() {
 			return change.ReceiveRestrictions(ctx, p.Runner, pair)

@@ -30,18 +30,18 @@ type keptSets struct {
 	err error
 }
 
-func byNamespace(takeovers []*Takeover) map[string][]*Takeover {
-	found := map[string][]*Takeover{}
-	for _, t := range takeovers {
+func byNamespace(promotions []*Promotion) map[string][]*Promotion {
+	found := map[string][]*Promotion{}
+	for _, t := range promotions {
 		found[t.Owner.Key.Namespace] = append(found[t.Owner.Key.Namespace], t)
 	}
 	return found
 }
 
 // readSets never fails, because a volume can still get its newest copy.
-func (p *Promoter) readSets(ctx context.Context, takeovers []*Takeover) error {
+func (p *Promoter) readSets(ctx context.Context, promotions []*Promotion) error {
 	p.sets = map[string]keptSets{}
-	for namespace, selected := range byNamespace(takeovers) {
+	for namespace, selected := range byNamespace(promotions) {
 		annotations, err := observe.GroupAnnotations(ctx, selected[0].Side)
 		if p.Lost.Err == nil {
 			inLost, _ := p.Lost.Namespace(ctx, namespace)
@@ -67,23 +67,23 @@ func (p *Promoter) readSets(ctx context.Context, takeovers []*Takeover) error {
 }
 
 // hasRecentSet returns whether a copy's group has a set that isn't too old, even by an upper bound for the copy's time.
-func (p *Promoter) hasRecentSet(t *Takeover) bool {
+func (p *Promoter) hasRecentSet(t *Promotion) bool {
 	set := p.sets[t.Owner.Key.Namespace].newest
 	return set.Exists() && !t.isTooFarAhead(t.timeOfCopy(), set)
 }
 
-func (t *Takeover) isTooFarAhead(copied rbd.DataTime, set group.Set) bool {
+func (t *Promotion) isTooFarAhead(copied rbd.DataTime, set group.Set) bool {
 	return copied.Time.Sub(set.Time) > group.MaxAge(t.Interval().Duration())
 }
 
 // chooseSets decides for each group whether its volumes go back to its newest set, and doubts them if they don't.
-func (p *Promoter) chooseSets(ctx context.Context, takeovers []*Takeover) error {
+func (p *Promoter) chooseSets(ctx context.Context, promotions []*Promotion) error {
 	demands := map[string]volume.Demands{}
-	groups := byNamespace(volume.Filter(takeovers, func(t *Takeover) bool { return t.Owner.Release == nil }))
+	groups := byNamespace(volume.Filter(promotions, func(t *Promotion) bool { return t.Owner.Release == nil }))
 	for _, namespace := range slices.Sorted(maps.Keys(groups)) {
 		kept, isGroup := p.sets[namespace]
 		selected := groups[namespace]
-		changing := volume.Filter(selected, func(t *Takeover) bool { return !t.hasFinalData() })
+		changing := volume.Filter(selected, func(t *Promotion) bool { return !t.hasFinalData() })
 		if !isGroup || len(changing) == 0 {
 			continue
 		}
@@ -107,14 +107,14 @@ func (p *Promoter) chooseSets(ctx context.Context, takeovers []*Takeover) error 
 }
 
 // promotedEarlier returns the members of a group that aren't selected, but are already primary.
-func promotedEarlier(ctx context.Context, selected []*Takeover) []*Takeover {
-	var found []*Takeover
+func promotedEarlier(ctx context.Context, selected []*Promotion) []*Promotion {
+	var found []*Promotion
 	for _, member := range group.Members(selected[0].Cluster, selected[0].Owner.Key.Namespace) {
 		s := *member
-		isSelected := slices.ContainsFunc(selected, func(t *Takeover) bool { return t.Location == s.Location })
+		isSelected := slices.ContainsFunc(selected, func(t *Promotion) bool { return t.Location == s.Location })
 		// The user is warned of the missing members anyway, so an image that can't be read doesn't count.
 		if !isSelected && observe.ReadImage(ctx, &s) == nil && s.Image.IsPrimary() {
-			found = append(found, &Takeover{Side: &s})
+			found = append(found, &Promotion{Side: &s})
 		}
 	}
 	return found
@@ -122,7 +122,7 @@ func promotedEarlier(ctx context.Context, selected []*Takeover) []*Takeover {
 
 // hasFinalData returns whether going back to a set could discard writes that the user expects to keep. Pods can have
 // written to a primary image, and a demotion has all writes up to a planned stop.
-func (t *Takeover) hasFinalData() bool {
+func (t *Promotion) hasFinalData() bool {
 	complete, _ := t.Image.NewestComplete()
 	if t.Image.IsPrimary() {
 		return !t.Image.IsHidden
@@ -131,7 +131,7 @@ func (t *Takeover) hasFinalData() bool {
 }
 
 // checkUsable says why the selected volumes of a group shouldn't go back to its newest set.
-func (k keptSets) checkUsable(selected []*Takeover) error {
+func (k keptSets) checkUsable(selected []*Promotion) error {
 	if k.err != nil {
 		return k.err
 	}
@@ -164,10 +164,10 @@ func (k keptSets) checkUsable(selected []*Takeover) error {
 // checkRestorable opens the points of a set, and adds the space that they can need to the demands of each Ceph cluster,
 // unless that doesn't fit. It goes by the sizes that the agent has recorded, because measuring them takes long.
 func checkRestorable(
-	ctx context.Context, changing []*Takeover, set group.Set, demands map[string]volume.Demands,
+	ctx context.Context, changing []*Promotion, set group.Set, demands map[string]volume.Demands,
 ) error {
 	spaces := make([]rbd.Space, len(changing))
-	err := volume.ForEach(changing, func(t *Takeover) (err error) {
+	err := volume.ForEach(changing, func(t *Promotion) (err error) {
 		spaces[slices.Index(changing, t)], err = t.Pool().FreeSpace(ctx, set.Points[t.Location].Image)
 		return t.Cluster.Unreadable("open its part of the set", err)
 	})
@@ -190,7 +190,7 @@ func checkRestorable(
 
 // doubtWithoutSet doubts the volumes of a group that get their newest copies. A single member fits together with
 // itself.
-func (p *Promoter) doubtWithoutSet(changing []*Takeover, set group.Set, why error) {
+func (p *Promoter) doubtWithoutSet(changing []*Promotion, set group.Set, why error) {
 	namespace := changing[0].Owner.Key.Namespace
 	if len(changing) == 1 && len(group.Members(changing[0].Cluster, namespace)) == 1 {
 		return
@@ -200,7 +200,7 @@ func (p *Promoter) doubtWithoutSet(changing []*Takeover, set group.Set, why erro
 		Text: fmt.Sprintf("the consistency group %s gets the newest copies of its volumes, which may not fit "+
 			"together, because %v", namespace, why),
 	}
-	if !slices.ContainsFunc(changing, func(t *Takeover) bool { return !set.Points[t.Location].IsFinished() }) {
+	if !slices.ContainsFunc(changing, func(t *Promotion) bool { return !set.Points[t.Location].IsFinished() }) {
 		doubt.Remedy = ""
 		doubt.Text += fmt.Sprintf(". To get the set instead, now or afterwards, run the failover with only -n %s "+
 			"--all %s", namespace, volume.AsOfFlags(set.Latest()))
@@ -211,10 +211,10 @@ func (p *Promoter) doubtWithoutSet(changing []*Takeover, set group.Set, why erro
 }
 
 // goesBack returns whether the image gets the data of a recovery point after its promotion.
-func (t *Takeover) goesBack() bool { return t.setPoint != nil || t.InterruptedRestore != nil }
+func (t *Promotion) goesBack() bool { return t.setPoint != nil || t.InterruptedRestore != nil }
 
 // finalTime returns the time of the data that the volume ends up with.
-func (t *Takeover) finalTime() rbd.DataTime {
+func (t *Promotion) finalTime() rbd.DataTime {
 	switch {
 	case t.InterruptedRestore != nil:
 		return t.InterruptedRestore.Data
@@ -224,7 +224,7 @@ func (t *Takeover) finalTime() rbd.DataTime {
 	return t.DataTime
 }
 
-func (p *Promoter) saveSetPoint(ctx context.Context, t *Takeover) error {
+func (p *Promoter) saveSetPoint(ctx context.Context, t *Promotion) error {
 	existing := points.List(p.sets[t.Owner.Key.Namespace].points[t.Location])
 	return points.Save(ctx, p.Runner, t.Side, *t.setPoint, rbd.SavedPoint{
 		AsOf: t.setPoint.Time, IsOfSet: true, DiscardedData: existing.TimeOfDiscarded(t.DataTime),
@@ -233,7 +233,7 @@ func (p *Promoter) saveSetPoint(ctx context.Context, t *Takeover) error {
 }
 
 // restoreSet gives a promoted image its part of the set, and reveals it.
-func (p *Promoter) restoreSet(ctx context.Context, t *Takeover) error {
+func (p *Promoter) restoreSet(ctx context.Context, t *Promotion) error {
 	if !t.Image.IsHidden {
 		return obstacle.Refuse("something else has promoted it in %s, so it doesn't have the data of the set. Stop "+
 			"the application, and run the failover with %s", t.Cluster.Name, volume.AsOfFlags(t.finalTime().Time))
@@ -250,7 +250,7 @@ func (p *Promoter) restoreSet(ctx context.Context, t *Takeover) error {
 
 // replaceSavedData makes the set's point the saved image of a half-copied volume. It first writes back the data that
 // the saved image has had until then, so that this is the state which is kept as a recovery point.
-func (p *Promoter) replaceSavedData(ctx context.Context, t *Takeover) error {
+func (p *Promoter) replaceSavedData(ctx context.Context, t *Promotion) error {
 	// The script of an interrupted run can still be at work.
 	if err := observe.CheckNoClient(ctx, t.Side); err != nil {
 		return err
@@ -272,7 +272,7 @@ func (p *Promoter) replaceSavedData(ctx context.Context, t *Takeover) error {
 }
 
 // sayHowToUndo only adds to the report if there are many volumes, because few users will want the discarded data.
-func (p *Promoter) sayHowToUndo(t *Takeover, at time.Time) {
+func (p *Promoter) sayHowToUndo(t *Promotion, at time.Time) {
 	text := fmt.Sprintf("to get its newest copy instead of the set, run the failover with only %s %s",
 		t.Owner.Arguments(), volume.AsOfFlags(at))
 	if p.IsSummedUp() {

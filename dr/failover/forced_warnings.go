@@ -25,9 +25,9 @@ const maxTimeSpread = 5 * time.Second
 const maxNamed = 3
 
 // ShowTimes sums up the times of the data that the volumes get, and warns of those that don't fit together.
-func (p *Promoter) ShowTimes(copies []*Takeover) {
+func (p *Promoter) ShowTimes(copies []*Promotion) {
 	if p.HasDigest() {
-		byTime := func(a, b *Takeover) int { return a.finalTime().Time.Compare(b.finalTime().Time) }
+		byTime := func(a, b *Promotion) int { return a.finalTime().Time.Compare(b.finalTime().Time) }
 		oldest, newest := slices.MinFunc(copies, byTime), slices.MaxFunc(copies, byTime)
 		p.Announce("Of %d volumes, %s gets the oldest data, as of %s. The newest is as of %s.", len(copies),
 			oldest.Owner.Label, oldest.finalTime(), newest.finalTime())
@@ -45,7 +45,7 @@ func (p *Promoter) ShowTimes(copies []*Takeover) {
 
 // warnOfReplicas warns of each operator's object that has several of these volumes. A database replica whose copy is
 // even one commit ahead of the primary's looks healthy, but no longer follows it.
-func (p *Promoter) warnOfReplicas(namespace string, copies []*Takeover) {
+func (p *Promoter) warnOfReplicas(namespace string, copies []*Promotion) {
 	counts := map[string]int{}
 	for _, t := range copies {
 		counts[cmp.Or(t.PV.Annotations[v1alpha1.OwnerAnnotation], t.Operator())]++
@@ -61,7 +61,7 @@ func (p *Promoter) warnOfReplicas(namespace string, copies []*Takeover) {
 
 // withEarlierRuns adds the volumes that an earlier run has promoted to the copies of the same namespace, so that
 // ShowTimes can tell whether they fit together.
-func withEarlierRuns(copies, all []*Takeover) []*Takeover {
+func withEarlierRuns(copies, all []*Promotion) []*Promotion {
 	namespaces, found := byNamespace(copies), slices.Clone(copies)
 	for _, t := range all {
 		record := t.LastForcedFailover()
@@ -74,19 +74,19 @@ func withEarlierRuns(copies, all []*Takeover) []*Takeover {
 
 // describeTimeSpread says how the data of a namespace's volumes differs in time. It returns "" if it is known to be
 // from one instant.
-func describeTimeSpread(copies []*Takeover) string {
-	isOfOtherSet := func(t *Takeover) bool { return t.Set.IsZero() || !t.Set.Equal(copies[0].Set) }
+func describeTimeSpread(copies []*Promotion) string {
+	isOfOtherSet := func(t *Promotion) bool { return t.Set.IsZero() || !t.Set.Equal(copies[0].Set) }
 	if len(copies) == 1 || !slices.ContainsFunc(copies, isOfOtherSet) {
 		return ""
 	}
 	// Ceph doesn't know the time of the snapshot that a volume falls back to.
-	knownTime := func(t *Takeover) time.Time {
+	knownTime := func(t *Promotion) time.Time {
 		if t.recovery != nil && t.recovery.IsOlder {
 			return time.Time{}
 		}
 		return t.finalTime().Time
 	}
-	slices.SortStableFunc(copies, func(a, b *Takeover) int { return knownTime(a).Compare(knownTime(b)) })
+	slices.SortStableFunc(copies, func(a, b *Promotion) int { return knownTime(a).Compare(knownTime(b)) })
 	newest := copies[len(copies)-1]
 	var older []string
 	for _, t := range copies[:len(copies)-1] {
@@ -106,7 +106,7 @@ func describeTimeSpread(copies []*Takeover) string {
 }
 
 // showVerification says when the copy was last verified.
-func (p *Promoter) showVerification(t *Takeover) {
+func (p *Promoter) showVerification(t *Promotion) {
 	last := t.Owner.Verification
 	switch {
 	case t.verificationErr != nil:

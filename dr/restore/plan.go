@@ -145,10 +145,10 @@ func (r restorer) confirm(ctx context.Context, tasks []*task) error {
 	if r.Report().Err() != nil {
 		return errNotForAll
 	}
-	var asPlanned []*failover.Takeover
+	var asPlanned []*failover.Promotion
 	for _, t := range tasks {
 		r.showPoint(t)
-		asPlanned = append(asPlanned, &failover.Takeover{Side: t.Side, DataTime: t.point.DataTime, Set: t.point.Set})
+		asPlanned = append(asPlanned, &failover.Promotion{Side: t.Side, DataTime: t.point.DataTime, Set: t.point.Set})
 	}
 	doubtPoints(ctx, tasks)
 	run.SettleDoubts(r.Runner, tasks, "take these volumes back in "+tasks[0].Cluster.Name)
@@ -214,11 +214,11 @@ func (r restorer) showPoint(t *task) {
 	case t.Image.IsPrimary():
 		r.Say(t, "its present data in %s is discarded, and kept as a recovery point", t.Cluster.Name)
 	default:
-		r.ShowPlan(t.Takeover)
+		r.ShowPlan(t.Promotion)
 	}
 }
 
 // showDiscardedCopy tells the user that the data from a copy's promotion isn't what the volume ends up with.
-func (r restorer) showDiscardedCopy(t *failover.Takeover) {
+func (r restorer) showDiscardedCopy(t *failover.Promotion) {
 	r.Say(t, "the newest data in %s, as of %s, is discarded, and kept as a recovery point", t.Cluster.Name, t.DataTime)
 }

@@ -54,15 +54,15 @@ func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Op
 		r.Wording = failover.Wording{
 			ShowData: r.showDiscardedCopy, Flags: volume.AsOfFlags(r.asOf),
 		}
-		takeovers, err := r.Find(ctx, from, to)
+		promotions, err := r.Find(ctx, from, to)
 		r.RecordError(err)
 		var tasks []*task
-		for _, t := range takeovers {
-			tasks = append(tasks, &task{Takeover: t})
+		for _, t := range promotions {
+			tasks = append(tasks, &task{Promotion: t})
 		}
 		run.Steps(ctx, runner, tasks, r.steps())
 		r.showUndo(tasks)
-		r.WarnOfClosedWayBack(ctx, takeovers)
+		r.WarnOfClosedWayBack(ctx, promotions)
 		return nil
 	})
 }
@@ -76,8 +76,8 @@ type restorer struct {
 // steps returns the steps that are described at the top of this file.
 func (r restorer) steps() []run.Step[*task] {
 	needsRestore := (*task).needsRestore
-	handToPods := func(ctx context.Context, t *task) error { return r.HandToPods(ctx, t.Takeover) }
-	acceptDeleted := func(ctx context.Context, t *task) error { return r.AcceptDeleted(ctx, t.Takeover) }
+	handToPods := func(ctx context.Context, t *task) error { return r.HandToPods(ctx, t.Promotion) }
+	acceptDeleted := func(ctx context.Context, t *task) error { return r.AcceptDeleted(ctx, t.Promotion) }
 	return slices.Concat(
 		forTasks(r.SelectionSteps()),
 		[]run.Step[*task]{{Name: "check", Each: acceptDeleted, IsIndependent: true}},
@@ -106,7 +106,7 @@ func (r restorer) steps() []run.Step[*task] {
 
 // task is the way of one volume back to a recovery point.
 type task struct {
-	*failover.Takeover
+	*failover.Promotion
 
 	// point is the one that the volume gets, and existing are all finished points of the volume.
 	point    records.Point
@@ -126,6 +126,6 @@ func (t *task) needsRestore() bool   { return !t.isRepeated && !t.isDeleted }
 func (t *task) wasInterrupted() bool { return t.InterruptedRestore != nil }
 
 // forTasks adapts the steps of package failover.
-func forTasks(steps []run.Step[*failover.Takeover]) []run.Step[*task] {
-	return run.Adapt(steps, func(t *task) *failover.Takeover { return t.Takeover })
+func forTasks(steps []run.Step[*failover.Promotion]) []run.Step[*task] {
+	return run.Adapt(steps, func(t *task) *failover.Promotion { return t.Promotion })
 }

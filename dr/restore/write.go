@@ -53,13 +53,13 @@ func (r restorer) pauseAndHide(ctx context.Context, t *task) error {
 }
 
 func (r restorer) restorePoint(ctx context.Context, t *task) error {
-	discarded, err := r.RestorePoint(ctx, t.Takeover)
+	discarded, err := r.RestorePoint(ctx, t.Promotion)
 	t.discarded = cmp.Or(t.discarded, discarded)
 	return err
 }
 
 func (r restorer) schedule(ctx context.Context, t *task) error {
-	return errors.Join(r.Schedule(ctx, t.Takeover), r.sendPoint(r.ForLongRequest(ctx), t))
+	return errors.Join(r.Schedule(ctx, t.Promotion), r.sendPoint(r.ForLongRequest(ctx), t))
 }
 
 // sendPoint takes a mirror snapshot of an image that has gone back to a point. A peer that follows the image would
