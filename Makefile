@@ -320,7 +320,7 @@ sites-up sites-down: export PATH := $(PATH):/usr/sbin:/sbin
 
 # After a failure, the sites keep running, so that the target that has failed can run again.
 release-check: ## Run what a release needs after CI: e2e-migration and e2e-story on new sites, and e2e-volumes (root, the inputs of sites-up)
-	@times=; for target in 'sites-up OLD_EAST=1' e2e-migration e2e-story sites-down 'e2e-volumes RELEASES=20'; do \
+	@times=; for target in 'sites-up OLD_EAST=1' e2e-migration e2e-story sites-down 'e2e-volumes RELEASES=newest'; do \
 	  began=$$SECONDS; $(MAKE) $$target EAST= WEST= CUT= HEAL= STEPS= APPS=; times+="$$((SECONDS - began)) s  make $$target"$$'\n'; done; \
 	  printf '\nThe release check has passed in %s s:\n%s' $$SECONDS "$$times"
 

@@ -60,12 +60,15 @@ jobs:
       - run: make e2e-volumes CEPH_IMAGE=/tmp/ceph.tar
   upgrade:
     uses: ./.github/workflows/upgrade.yaml
-  # The release of Rook and its CSI driver are inputs of the test. They come from Rook's repository and from the official images.
+  # The releases of Rook, its CSI driver and the other projects are inputs of these tests.
   rook:
     strategy:
       fail-fast: false
       matrix:
-        part: [mcs, takeover, failover, peers, host-network, migration, nodes, rollback, osds, by-hand, volumes, consumer, quick-start, verify, agent, rehearsal, points, cephfs, group]
+        recipe: [mcs, takeover, submariner, round-trip, osds, by-hand, cephfs, consumer, peers, outages, host-network, flux, argocd, operators]
+        include:
+          # These sites start at global IPs, so the migration begins with a rollback, which the release check leaves out.
+          - {recipe: sites, targets: sites-up e2e-migration e2e-story sites-down}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
@@ -73,34 +76,13 @@ jobs:
       # Rook's pods need the loop devices that appear after the start of this container, and containerd cannot
       # keep its overlays on the container's own.
       options: --privileged --cgroupns=host --volume /dev:/dev --volume /var/tmp
-    env:
-      ROOK_RELEASE: v1.20.6
     steps:
-      - run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git make gcc libc6-dev util-linux skopeo
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git make gcc libc6-dev util-linux skopeo curl
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
         with:
           go-version: 1.27.x
           cache-dependency-path: "**/go.sum"
-      - run: git clone --depth 1 --branch "$ROOK_RELEASE" https://github.com/rook/rook /tmp/rook
-      - run: skopeo copy "docker://rook/ceph:$ROOK_RELEASE" "docker-archive:/tmp/rook.tar:rook/ceph:$ROOK_RELEASE"
-      - name: Pull the images of the CSI driver that this release of Rook names
-        run: |
-          mkdir /tmp/csi
-          for image in $(grep -E '/(cephcsi|ceph-csi-operator|csi-[a-z-]+):' /tmp/rook/deploy/examples/images.txt); do
-            name=$(basename "${image%:*}")
-            skopeo copy "docker://$image" "docker-archive:/tmp/csi/$name.tar:$image"
-          done
-      - name: Pull the snapshot controller, which Rook leaves to the distribution of Kubernetes
-        run: |
-          # It is published beside csi-snapshotter, with the same version.
-          image=$(sed -n 's|/csi-snapshotter:|/snapshot-controller:|p' /tmp/rook/deploy/examples/images.txt)
-          skopeo copy "docker://$image" dir:/tmp/image
-          # The test runs the static program, which is in one of the layers.
-          for blob in /tmp/image/*; do tar -xf "$blob" -C /tmp/csi --no-anchored snapshot-controller 2>/dev/null || true; done
-          test -x /tmp/csi/snapshot-controller
-          git clone --depth 1 --branch "${image##*:}" https://github.com/kubernetes-csi/external-snapshotter /tmp/snapshotter
-          mkdir /tmp/csi/snapshot-crds
-          cp /tmp/snapshotter/client/config/crd/*_*.yaml /tmp/csi/snapshot-crds
-      - run: make e2e-rook ROOK_EXAMPLES=/tmp/rook/deploy/examples ROOK_IMAGE=/tmp/rook.tar CSI=/tmp/csi PARTS=${{ matrix.part }}
+      - run: .ci/pull-releases /tmp/releases ${{ matrix.recipe }} >/tmp/variables
+      - run: xargs -a /tmp/variables make ${{ matrix.targets || 'e2e-rook' }} RECIPES=${{ matrix.recipe }}
