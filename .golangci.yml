@@ -141,7 +141,7 @@ linters:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "a provider neither stores nor admits"}
         # Only a provider knows ServiceExports, Submariner and DNS. The manager and the plugin each select it in one file.
         providers:
-          files: ["$all", "!$test", "!**/resolver/mcs/**", "!**/internal/manager/provider.go", "!**/plugin/cluster/installer.go", "!**/internal/fixture/*", "!**/plugin/plugintest/*", "!**/e2e/**"]
+          files: ["$all", "!$test", "!**/resolver/mcs/**", "!**/internal/manager/provider.go", "!**/plugin/cluster/installer.go", "!**/internal/fixture/*", "!**/plugin/plugintest/*", "!**/dr/drtest/*", "!**/e2e/**"]
           list-mode: lax
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/resolver/mcs, desc: "use resolver.Provider"}
@@ -150,6 +150,7 @@ linters:
             - {pkg: golang.org/x/net/dns, desc: "only resolver/mcs asks DNS for an address"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/internal/fixture, desc: "fixture is for tests"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/plugin/plugintest, desc: "plugintest is for tests"}
+            - {pkg: github.com/rook-clusterset/rook-clusterset/dr/drtest, desc: "drtest is for tests"}
         controllers:
           files: ["**/exporter/**", "**/internal/migration/**", "**/resolver/mcs/fallback/*", "!$test"]
           list-mode: lax
@@ -181,9 +182,9 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/, desc: "the manager never holds a Ceph key"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/plugin, desc: "the manager doesn't depend on a command"}
-        # This also applies to the tests, except for those in dr/drtest, which check the plugin's output too.
+        # The tests also check the plugin's output, run the agent, and start real Ceph.
         dr:
-          files: ["**/dr/**", "!**/dr/drtest/*"]
+          files: ["**/dr/**", "!**/dr/drtest/*", "!$test"]
           list-mode: lax
           allow:
             - github.com/rook-clusterset/rook-clusterset/api/
@@ -196,13 +197,13 @@ linters:
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "dr never imports the plugin, the manager or the webhook"}
         operations:
-          files: ["**/dr/**", "!**/dr/agent/*", "!**/dr/drtest/*"]
+          files: ["**/dr/**", "!**/dr/agent/*", "!**/dr/drtest/*", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the agent uses the operations, and not the other way round"}
         values:
-          files: ["**/dr/volume/*", "**/dr/group/*"]
+          files: ["**/dr/volume/*", "**/dr/group/*", "!$test"]
           list-mode: lax
           deny:
             - {pkg: context, desc: "packages volume and group never send a request"}
@@ -439,25 +440,25 @@ linters:
       - source: '^\s*(// \+kubebuilder|# HELP |apiserver_\w+\{)'
         linters: [lll]
       # Tests make files and keys of their own, for nobody else to read, on loopback and for as long as they run.
-      - path: (_test\.go$|^e2e/)
+      - path: (_test\.go$|^e2e/|^dr/drtest/)
         linters: [gosec, noctx]
       # Tests and simulations know the types of their own objects: a panic is a failed test.
-      - path: (_test\.go$|^e2e/)
+      - path: (_test\.go$|^e2e/|^dr/drtest/)
         linters: [forcetypeassert]
       # So does the generator that reads our own source.
       - path: ^hack/reference/source\.go$
         linters: [forcetypeassert]
       # A parameter says what a case is about, be it the same in every case.
-      - path: _test\.go$
+      - path: (_test\.go$|^dr/drtest/)
         linters: [unparam]
       # A simulation runs once, with one context.
       - path: ^e2e/
         linters: [containedctx]
       # Logs only contain some events.
-      - path: (^e2e/|^dr/drtest/)
+      - path: (^e2e/|^dr/drtest/|^dr/.*_test\.go$)
         linters: [exhaustive]
       # The demo, the scenarios and the benchmarks write to the terminal.
-      - path: (^e2e/|^dr/drtest/|^\.ci/)
+      - path: (^e2e/|^\.ci/)
         linters: [forbidigo]
       # After an error, admission allows most writes with a warning. Rook also continues after some errors.
       - path: (^webhook/mon_copies\.go$|^e2e/support/rookstandin/operator\.go$)

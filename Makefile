@@ -69,7 +69,7 @@ demo-disaster: ## Lose a site and get its data back, with real Ceph (root, Debia
 	@unshare --net --pid --mount --fork true || { echo "This demo has to create namespaces. In a container, use --privileged." >&2; exit 1; }
 	@e2e/support/assets/debian.sh
 	@e2e/support/assets/ceph.sh >/dev/null & trap wait EXIT; $(MAKE) -s build; e2e/support/assets/program.sh etcd kube-apiserver >/dev/null; wait $$!
-	@go test -C dr/drtest -count=1 -timeout 0 -run '^TestDisasterDemo$$' -demo "$(CURDIR)/bin/rook-clusterset" $(if $(KEEP),-keep-demo)
+	@go test -C e2e/demo/disaster -count=1 -timeout 0 -run '^TestDisasterDemo$$' -demo "$(CURDIR)/bin/rook-clusterset" $(if $(KEEP),-keep-demo)
 
 # The directory for the kubeconfig and the programs of the playground.
 PLAYGROUND ?= bin/playground
@@ -277,27 +277,27 @@ e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters,
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) tcpdump $(if $(CEPH_IMAGE),skopeo umoci)
 	$(if $(CEPH_IMAGE),@e2e/support/assets/ceph-image.sh "$(abspath $(CEPH_IMAGE))" >/dev/null)
 	ROOK_CLUSTERSET_CEPH="$(RELEASES)" ROOK_CLUSTERSET_CEPH_IMAGE="$(abspath $(CEPH_IMAGE))" \
-	  go test -count=1 -parallel 4 -timeout 170m -v -run '$(TESTS)' ./dr/drtest
+	  go test -count=1 -parallel 4 -timeout 170m -v -run '$(TESTS)' ./dr/...
 
 e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the main cut points, a resync, verify and a repair, with Ceph 18
-	ROOK_CLUSTERSET_CEPH=18 go test -count=1 -timeout 30m -v \
+	ROOK_CLUSTERSET_CEPH=18 ROOK_CLUSTERSET_MAIN_CUTS=1 go test -count=1 -timeout 30m -v \
 	  -run '^(TestVolumeHasTheDataOfTheTimeShown|TestVerifyFindsEachKindOfDamageAndRepairsIt|TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation)$$/^Ceph' \
-	  ./dr/drtest -main-cut-points
+	  ./dr/failover ./dr/verify
 
 # How often e2e-groups cuts the link.
 CUTS ?= 20
 
 e2e-groups: e2e-volumes-prepare ## Fail over a consistency group again and again while a kernel client writes to it (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/drtest -cuts $(CUTS)
+	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/group -cuts $(CUTS)
 
 bench-groups: e2e-volumes-prepare ## Measure the pause and the forced failover of a consistency group with real Ceph (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./dr/drtest
+	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./e2e/bench/volumes
 
 bench-link: e2e-volumes-prepare ## Measure the pause of writes on a full link, and the speed of transfers on a long one, with real Ceph (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) vde-switch vde-wirefilter
-	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^$$' -bench '^Benchmark.*Link$$' -benchtime 1x ./dr/drtest
+	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^$$' -bench '^Benchmark.*Link$$' -benchtime 1x ./e2e/bench/volumes
 
 e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }
@@ -399,7 +399,7 @@ bench-volumes: e2e-volumes-prepare build ## Measure planned and forced failovers
 	  disaster="$(abspath $(DISASTER_BASELINE))"; \
 	  if [ -n "$$disaster" ] && [ ! -f "$$disaster" ]; then \
 	    disaster=$$(e2e/support/assets/earlier.sh "$(DISASTER_BASELINE)")/rook-clusterset; fi; \
-	  go test -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' ./dr/drtest -program "$(CURDIR)/bin/rook-clusterset" \
+	  go test -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' ./e2e/bench/volumes -program "$(CURDIR)/bin/rook-clusterset" \
 	    -baseline "$$baseline" -disaster-baseline "$$disaster" -runs $(RUNS) $(if $(OUTPUT),-show-output)
 
 .PHONY: stress

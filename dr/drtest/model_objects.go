@@ -1,0 +1,58 @@
+package drtest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+// objectsAt returns the objects of a snapshot, or of the head.
+func (i *ModelImage) objectsAt(snapshot uint64) ([]ModelObject, error) {
+	if snapshot == rbd.Head {
+		return i.Head, nil
+	}
+	isMirrorSnapshot := slices.ContainsFunc(i.Snapshots, func(s rbd.Snapshot) bool { return s.ID == snapshot })
+	isUserSnapshot := slices.ContainsFunc(i.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID == snapshot })
+	if !isMirrorSnapshot && !isUserSnapshot {
+		return nil, ErrNoImage
+	}
+	return i.Contents[snapshot], nil
+}
+
+// isVisited returns whether a scan asks for the object.
+func (i *ModelImage) isVisited(o ModelObject) bool {
+	isMapped := o.version != 0 && !o.isUnmapped
+	return isMapped || i.mapState != rbd.ValidMap
+}
+
+func (i *ModelImage) describeMap() rbd.ObjectMap {
+	found := rbd.ObjectMap{State: i.mapState}
+	for _, o := range i.Head {
+		if i.isVisited(o) {
+			found.Sets++
+		}
+	}
+	return found
+}
+
+func (i *ModelImage) versions(snapshot uint64, first, limit int64) (rbd.Versions, error) {
+	objects, err := i.objectsAt(snapshot)
+	found := rbd.Versions{Sets: map[int64]string{}, End: int64(len(objects)), HasMap: i.mapState == rbd.ValidMap}
+	for number := first; number < found.End; number++ {
+		o := objects[number]
+		if !i.isVisited(o) {
+			continue
+		}
+		if limit == 0 {
+			found.End = number
+			break
+		}
+		limit--
+		i.Visits++
+		if o.version != 0 {
+			found.Sets[number] = fmt.Sprint(o.version)
+		}
+	}
+	return found, err
+}

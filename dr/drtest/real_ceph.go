@@ -1,0 +1,145 @@
+//go:build linux
+
+package drtest
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
+)
+
+//go:embed testdata/client.py
+var clientScript string
+
+// `make e2e-volumes` sets this variable to releases of Ceph, such as "18 20".
+func init() {
+	for release := range strings.FieldsSeq(os.Getenv("ROOK_CLUSTERSET_CEPH")) {
+		RealReleases["Ceph "+release] = func(t testing.TB) (east, west Ceph, between Link) {
+			t.Helper()
+			pair, err := plainceph.Start(t.Context(), release)
+			require.NoError(t, err)
+			t.Cleanup(pair.Stop)
+			east = RealCeph{pair.East, rbd.NewSession(pair.East.Stream)}
+			west = RealCeph{pair.West, rbd.NewSession(pair.West.Stream)}
+			return east, west, pair
+		}
+	}
+}
+
+// RealCeph is a cluster of package plainceph.
+type RealCeph struct {
+	*plainceph.Site
+	*rbd.Session
+}
+
+// Client runs testdata/client.py on an image.
+func (c RealCeph) Client(ctx context.Context, verb, name string, input any) ([]byte, error) {
+	return c.Run(ctx, []byte(Encode(input)), "python3", "-c", clientScript, verb, plainceph.Pool, name)
+}
+
+// ReadObjects implements Ceph.
+func (c RealCeph) ReadObjects(ctx context.Context, name string) (data Content, err error) {
+	out, err := c.Client(ctx, "read", name, nil)
+	if err != nil {
+		return nil, err
+	}
+	return data, json.Unmarshal(out, &data)
+}
+
+// WriteObjects implements Ceph.
+func (c RealCeph) WriteObjects(ctx context.Context, name string, changes []*string, isLate bool) error {
+	verb := "write"
+	if isLate {
+		verb = "write-late"
+	}
+	_, err := c.Client(ctx, verb, name, changes)
+	return err
+}
+
+// LargeObjects creates an image of 16 MiB with objects of the usual size.
+var LargeObjects = []string{"--size=16M", "--object-size=4M"}
+
+// LoginAs starts the script in this site as a user of the given site's Ceph cluster, as the volume agent does.
+func (s *Site) LoginAs(user string, of *Site, env ...string) rbd.Caller {
+	dir := "/tmp/" + user + "-of-" + of.Name
+	_, err := s.Run(s.T.Context(), of.Exec("ceph auth get client.%s", user), "sh", "-ec", fmt.Sprintf(
+		`mkdir -p %s; cd %[1]s; cat >keyring; printf '[global]\nmon_host = %s\nkeyring = %[1]s/keyring\n' >ceph.conf`,
+		dir, of.Ceph.(RealCeph).MonHost()))
+	require.NoError(s.T, err)
+	prefix := slices.Concat([]string{
+		"env", "CEPH_CONF=" + dir + "/ceph.conf", "CEPH_ARGS=--id=" + user, rbd.UserVariable + "=" + user,
+	}, env)
+	return rbd.NewSession(func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
+		return s.Ceph.(RealCeph).Stream(ctx, stdin, stdout, slices.Concat(prefix, command)...)
+	}).Call
+}
+
+// CloningRelease returns the release for a test that needs Ceph 19 or later, and only has to run once.
+func CloningRelease() string {
+	if RealReleases["Ceph image"] != nil {
+		return "image"
+	}
+	return "20"
+}
+
+// RequireRelease skips a test unless ROOK_CLUSTERSET_CEPH has this release of Ceph.
+func RequireRelease(t testing.TB, release string) {
+	t.Helper()
+	if RealReleases["Ceph "+release] == nil {
+		t.Skipf("it needs real Ceph %s: run make e2e-volumes", release)
+	}
+}
+
+// StartRelease returns a world with this release of real Ceph, or skips the test if that release wasn't asked for.
+func StartRelease(t testing.TB, release string) *World {
+	t.Helper()
+	RequireRelease(t, release)
+	east, west, between := RealReleases["Ceph "+release](t)
+	return NewWorld(t, east, west, between)
+}
+
+// Exec runs a command in the toolbox, which has to succeed, and returns its output.
+func (s *Site) Exec(format string, args ...any) []byte {
+	s.T.Helper()
+	out, err := s.Run(s.T.Context(), nil, strings.Fields(fmt.Sprintf(format, args...))...)
+	require.NoError(s.T, err)
+	return out
+}
+
+// ObjectsOf counts the objects that hold the data of the image with this ID.
+func (s *Site) ObjectsOf(id string) int {
+	s.T.Helper()
+	return strings.Count(string(s.Exec("rados --pool pool ls")), "rbd_data."+id+".")
+}
+
+// StoredBytes returns the usage of the pool, as Ceph compares it with the quota.
+func (s *Site) StoredBytes() int64 {
+	s.T.Helper()
+	var quota struct {
+		Stored int64 `json:"current_num_bytes"`
+	}
+	require.NoError(s.T, json.Unmarshal(s.Exec("ceph osd pool get-quota pool --format=json"), &quota))
+	return quota.Stored
+}
+
+// StartBlueStore returns a world with real Ceph whose OSDs know where an object has holes.
+func StartBlueStore(t testing.TB, release string) *World {
+	t.Helper()
+	pair, err := plainceph.StartWithBlueStore(t.Context(), release)
+	require.NoError(t, err)
+	t.Cleanup(pair.Stop)
+	east := RealCeph{pair.East, rbd.NewSession(pair.East.Stream)}
+	west := RealCeph{pair.West, rbd.NewSession(pair.West.Stream)}
+	return NewWorld(t, east, west, pair)
+}

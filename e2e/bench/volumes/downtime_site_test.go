@@ -1,0 +1,445 @@
+//go:build linux
+
+package volumes
+
+import (
+	"bufio"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/pluginsites"
+)
+
+//go:embed testdata/site.py
+var siteScript string
+
+var disasterBaseline = flag.String("disaster-baseline", "",
+	"the absolute path of the plugin with which TestDowntime compares forced failovers")
+
+const (
+	siteNamespaces, volumesPerNamespace = 20, 10
+	// chunkSize is the size of an object.
+	chunkSize = 4 << 20
+	// largeChunks make 2 GiB.
+	largeChunks = 512
+)
+
+// measureDisasters adds the cases of TestDowntime that run with Ceph's default timeouts. Each build gets new clusters.
+func measureDisasters(t *testing.T, results *downtimeResults) {
+	t.Helper()
+	withEachBuild := func(name string, do func(s *measuredSite, isBaseline bool)) {
+		t.Run(name, func(t *testing.T) {
+			t.Run("this build", func(t *testing.T) { do(newMeasuredSite(t, *measuredProgram), false) })
+			if *disasterBaseline != "" {
+				t.Run("baseline", func(t *testing.T) { do(newMeasuredSite(t, *disasterBaseline), true) })
+			}
+		})
+	}
+	withEachBuild("forced-200", func(s *measuredSite, isBaseline bool) {
+		first, end, memory := s.forceSite(isBaseline)
+		results.add("forced-200: until the command ends", end, isBaseline, 0.15)
+		results.add("forced-200: until the first namespace is ready", first, isBaseline, 0.1)
+		if !isBaseline {
+			results.notes = append(results.notes, fmt.Sprintf("forced-200: the toolbox was limited to %s, and used %s",
+				measure.Mebibytes(toolboxMemory), measure.Mebibytes(int64(memory))))
+		}
+	})
+	withEachBuild("half-copied-2GiB", func(s *measuredSite, isBaseline bool) {
+		results.add("half-copied-2GiB: until the command ends", s.forceHalfCopied(), isBaseline, 0.35)
+	})
+	var growth int64
+	withEachBuild("as-of-2GiB", func(s *measuredSite, isBaseline bool) {
+		if !isBaseline {
+			growth = s.goBack()
+			results.notes = append(results.notes, "as-of-2GiB: the pool grew by "+measure.Mebibytes(growth))
+			return
+		}
+		reference := s.goBack()
+		results.notes = append(results.notes, "as-of-2GiB: with the baseline, it grew by "+measure.Mebibytes(reference))
+		results.CheckLimit("as-of-2GiB: growth of the pool", float64(growth)/float64(reference), 0.1, "")
+	})
+	t.Run("planned-200", func(t *testing.T) {
+		measured, byHand := newMeasuredSite(t, *measuredProgram).moveSite()
+		results.comparisons = append(results.comparisons, comparison{
+			what: "planned-200: until the command ends", measured: []time.Duration{measured},
+			referenceName: "by hand", reference: []time.Duration{byHand}, limit: 3,
+		})
+	})
+}
+
+// add enters the time of the measured program, or after that the time of the baseline.
+func (r *downtimeResults) add(what string, took time.Duration, isBaseline bool, limit float64) {
+	i := slices.IndexFunc(r.comparisons, func(c comparison) bool { return c.what == what })
+	switch {
+	case !isBaseline:
+		r.comparisons = append(r.comparisons,
+			comparison{what: what, measured: []time.Duration{took}, referenceName: "baseline", limit: limit})
+	case i >= 0:
+		r.comparisons[i].reference = []time.Duration{took}
+	}
+}
+
+// patch is a piece of random data in an image, which only depends on these fields.
+type patch struct {
+	Seed   string `json:"seed"`
+	Offset int    `json:"offset"`
+	Length int    `json:"length"`
+}
+
+// changeSet has the writes to some volumes, by their short names.
+type changeSet map[string][]patch
+
+// intoChunks returns one write of this length to each of the first chunks of each volume.
+func intoChunks(names []string, label string, chunks, length int) changeSet {
+	all := changeSet{}
+	for _, name := range names {
+		for chunk := range chunks {
+			all[name] = append(all[name], patch{name + label, chunk * chunkSize, length})
+		}
+	}
+	return all
+}
+
+// measuredSite is a pair of clusters with the volumes of one measurement.
+type measuredSite struct {
+	*pluginsites.Sites
+
+	program string
+	names   []string
+	// want has the writes that the volumes must have after a failover.
+	want changeSet
+}
+
+func newMeasuredSite(t *testing.T, program string) *measuredSite {
+	t.Helper()
+	w := pluginsites.Start(t, plainceph.StartWithDefaults)
+	return &measuredSite{Sites: w, program: program, want: changeSet{}}
+}
+
+// forEach calls the function for a limited number of volumes at a time.
+func (s *measuredSite) forEach(limit int, do func(name string)) {
+	slots := make(chan struct{}, limit)
+	drtest.Together(s.T, s.names, func(name string) {
+		slots <- struct{}{}
+		defer func() { <-slots }()
+		do(name)
+	})
+}
+
+func (s *measuredSite) runClient(in *drtest.Site, verb string, all changeSet) {
+	s.T.Helper()
+	byImage := map[string][]patch{}
+	for name, list := range all {
+		byImage[drtest.ImageOf(name)] = list
+	}
+	_, err := in.Run(s.T.Context(), []byte(drtest.Encode(byImage)), "python3", "-c", siteScript, verb, plainceph.Pool)
+	require.NoError(s.T, err)
+}
+
+// keep makes writes in east that have to survive.
+func (s *measuredSite) keep(all changeSet) {
+	s.runClient(s.East, "write", all)
+	for name, list := range all {
+		s.want[name] = append(s.want[name], list...)
+	}
+}
+
+// protectSite protects 200 volumes of 16 MiB, each with 256 KiB of data in each of its objects.
+func (s *measuredSite) protectSite() {
+	s.East.Capacity = "16Mi"
+	claims := map[string]string{}
+	for n := range siteNamespaces {
+		namespace := fmt.Sprintf("team%02d", n)
+		for _, in := range []*drtest.Site{s.East, s.West} {
+			in.Add(&corev1.Namespace{Name: namespace})
+		}
+		for v := range volumesPerNamespace {
+			name := fmt.Sprintf("v%02d%d", n, v)
+			s.names, claims[name] = append(s.names, name), namespace+"/"+name
+		}
+	}
+	s.forEach(4, func(name string) { s.East.Provision(claims[name], name, "--size=16M", "--object-size=4M") })
+	s.keep(intoChunks(s.names, "first", 4, 256<<10))
+	s.protect(claims)
+}
+
+// protectLarge protects a volume that has 2 GiB of data.
+func (s *measuredSite) protectLarge() {
+	s.East.Capacity, s.names = "2Gi", []string{measuredName}
+	s.East.Provision(measuredName, measuredName, "--size=2G", "--object-size=4M")
+	s.keep(intoChunks(s.names, "first", largeChunks, chunkSize))
+	s.protect(map[string]string{measuredName: measuredName})
+}
+
+// protect takes the names of the PVCs by the short names of their volumes.
+func (s *measuredSite) protect(claims map[string]string) {
+	s.forEach(4, func(name string) { markBound(s.East, claims[name]) })
+	s.run("protect", "east", "west", "-A", "--interval=1d")
+	s.forEach(4, func(name string) { markBound(s.West, claims[name]) })
+}
+
+// awaitReports waits until rbd-mirror has reported the time of each copy, as it has in a cluster that has been running.
+func (s *measuredSite) awaitReports(in *drtest.Site) {
+	s.forEach(4, func(name string) {
+		s.Await("rbd-mirror reports on "+name, func() bool {
+			i := in.Image(name)
+			at := i.DataTime(rbd.Image{})
+			return i.Report.State == rbd.Replaying && at != nil && !at.IsUpperBound
+		})
+	})
+}
+
+// cutDuringTransfer loses east while five objects of each of these volumes are on their way.
+//
+// A transfer that starts first can take up the slow link until it is complete, while the others wait to begin. Its
+// volume then has to keep the new data.
+func (s *measuredSite) cutDuringTransfer(names ...string) {
+	s.awaitReports(s.West)
+	inFlight := intoChunks(names, "lost", min(5, len(s.want[names[0]])), chunkSize)
+	s.runClient(s.East, "write", inFlight)
+	require.NoError(s.T, s.Link.Slow(s.T.Context()))
+	drtest.Together(s.T, names, func(name string) {
+		// Without the flag, a snapshot would fail if another transfer has already filled the link.
+		s.East.Snapshot(name, "--skip-quiesce")
+		s.Await(name+" is being copied", func() bool { return s.West.Image(name).IsHalfCopied() })
+	})
+	loseEast(s.Sites)
+	arrived := volume.Filter(names, func(name string) bool { return !s.West.Image(name).IsHalfCopied() })
+	require.Less(s.T, len(arrived), len(names), "the cut has to interrupt a transfer")
+	for _, name := range arrived {
+		s.T.Logf("the transfer of %s was complete before the cut", name)
+		s.want[name] = append(s.want[name], inFlight[name]...)
+	}
+}
+
+// run runs a volume command, and returns its output and when it began.
+func (s *measuredSite) run(args ...string) (transcript, time.Time) {
+	s.T.Helper()
+	began := time.Now()
+	output := runProgram(s.Sites, s.program, nil, args...)
+	fmt.Printf("%s  %s: volume %s took %.2f s\n", time.Now().Format(time.TimeOnly), s.program, strings.Join(args, " "),
+		output.end().Sub(began).Seconds())
+	if *showsOutput {
+		fmt.Print(output.since(began))
+	}
+	s.T.Cleanup(func() {
+		if s.T.Failed() && !*showsOutput {
+			s.T.Logf("volume %s printed:\n%s", args[0], output.since(began))
+		}
+	})
+	return output, began
+}
+
+func (s *measuredSite) requireMoved(to *drtest.Site) {
+	s.T.Helper()
+	s.forEach(4, func(name string) { require.True(s.T, to.IsMountable(name), name) })
+	s.runClient(to, "check", s.want)
+}
+
+// forceSite returns the times until the first namespace is ready and until the command ends, and the most memory that
+// the toolbox has used. The baseline doesn't name namespaces, so its first "primary in west" counts instead.
+func (s *measuredSite) forceSite(isBaseline bool) (first, end time.Duration, memory int) {
+	s.protectSite()
+	s.cutDuringTransfer(s.names[0], s.names[77], s.names[155])
+	limit, err := s.Toolboxes[1].LimitMemory(toolboxMemory)
+	require.NoError(s.T, err)
+	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
+	s.requireMoved(s.West)
+	sign := " is ready in west"
+	if isBaseline {
+		sign = "primary in west"
+	}
+	ready := volume.Filter(output, func(line outputLine) bool { return strings.Contains(line.text, sign) })
+	require.NotEmpty(s.T, ready)
+	if !isBaseline {
+		require.Len(s.T, ready, siteNamespaces)
+	}
+	memory, err = limit.Peak()
+	require.NoError(s.T, err)
+	return ready[0].at.Sub(began), output.end().Sub(began), memory
+}
+
+func (s *measuredSite) forceHalfCopied() time.Duration {
+	s.protectLarge()
+	// Without a second transfer, Ceph would roll back to an empty image, which differs in every object.
+	s.keep(intoChunks(s.names, "second", 5, chunkSize))
+	s.Mirror(s.East, s.West, measuredName)
+	s.cutDuringTransfer(measuredName)
+	// Either build would wait for the next report, which comes at a random moment within 30 seconds.
+	s.awaitReports(s.West)
+	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
+	s.requireMoved(s.West)
+	return output.end().Sub(began)
+}
+
+// goBack returns by how many bytes west's pool grows when 1,280 writes of 16 KiB are undone.
+func (s *measuredSite) goBack() int64 {
+	s.protectLarge()
+	point := s.keepPoint(measuredName)
+	var scattered []patch
+	for n := range 1280 {
+		scattered = append(scattered, patch{"bad", n%largeChunks*chunkSize + n%251*(16<<10), 16 << 10})
+	}
+	s.runClient(s.East, "write", changeSet{measuredName: scattered})
+	s.Mirror(s.East, s.West, measuredName)
+	before := s.allocated(s.West)
+	s.run("failover", "east", "west", measuredName, "--force", "--yes", "--as-of="+point.Format(time.RFC3339))
+	growth := s.allocated(s.West) - before
+	s.requireMoved(s.West)
+	return growth
+}
+
+// keepPoint gives west a recovery point of the present data, as the agent would, and returns its time.
+func (s *measuredSite) keepPoint(name string) time.Time {
+	at := rbd.ParseTime(s.East.Image(name).Newest().Timestamp)
+	// Each snapshot of a copy has the data of the transfer before.
+	s.Mirror(s.East, s.West, name)
+	point := records.Point{
+		Volume: drtest.ImageOf(name), Namespace: "shop",
+		Image: points.ImageName(drtest.ImageOf(name), at), Time: at,
+	}
+	var err error
+	point.Kept, err = s.West.Pool().Keep(s.T.Context(), drtest.ImageOf(name), s.West.Image(name).Newest().ID, point.Image)
+	require.NoError(s.T, err)
+	require.NoError(s.T, records.Points.Put(s.T.Context(), s.West.SideOf(name), point.Image, point))
+	return at
+}
+
+// allocated returns the bytes that BlueStore uses for objects. Unlike the figures of ceph df, they are always current.
+func (s *measuredSite) allocated(in *drtest.Site) int64 {
+	out, err := in.Run(s.T.Context(), nil, "ceph", "tell", "osd.0", "perf", "dump", "bluestore")
+	require.NoError(s.T, err)
+	var counters struct{ Bluestore struct{ Allocated int64 } }
+	require.NoError(s.T, json.Unmarshal(out, &counters))
+	require.Positive(s.T, counters.Bluestore.Allocated)
+	return counters.Bluestore.Allocated
+}
+
+// moveSite returns the times of a planned failover of 200 volumes, and of the way back by hand. That makes the same
+// changes in Ceph for as many volumes at a time, from processes that are already connected, but doesn't check anything.
+func (s *measuredSite) moveSite() (measured, byHand time.Duration) {
+	s.protectSite()
+	s.awaitReports(s.West)
+	s.keep(intoChunks(s.names, "second", 1, 4<<10))
+	output, began := s.run("failover", "east", "west", "-A", "--yes")
+	measured = output.end().Sub(began)
+	s.requireMoved(s.West)
+
+	s.awaitReports(s.East)
+	last := intoChunks(s.names, "third", 1, 4<<10)
+	s.runClient(s.West, "write", last)
+	for name, list := range last {
+		s.want[name] = append(s.want[name], list...)
+	}
+	began = time.Now()
+	for _, action := range []string{"snapshot", "demote"} {
+		s.forEach(volume.MaxParallel, func(name string) {
+			require.NoError(s.T, s.West.Pool().Mirror(s.T.Context(), action, drtest.ImageOf(name)))
+		})
+		s.forEach(volume.MaxParallel, func(name string) {
+			sent := s.West.Image(name).Newest().ID
+			s.Await(name+" has arrived", func() bool { return s.East.Image(name).HasReceived(sent) })
+		})
+	}
+	s.forEach(volume.MaxParallel, func(name string) {
+		pool := s.East.Pool()
+		require.NoError(s.T, pool.Mirror(s.T.Context(), "promote", drtest.ImageOf(name)))
+		require.NoError(s.T, pool.Schedule(s.T.Context(), "add", drtest.ImageOf(name), "2d", rbd.CommonStartTime))
+	})
+	byHand = time.Since(began)
+	s.requireMoved(s.East)
+	return measured, byHand
+}
+
+// loseEast cuts the link, and lets east's API server refuse the plugin's connections.
+func loseEast(w *pluginsites.Sites) {
+	w.T.Helper()
+	require.NoError(w.T, w.Link.Cut(w.T.Context()))
+	w.RefuseConnectionsToEast(w.Kubeconfig)
+}
+
+// markBound does what the PV controller would do for a PVC and the PV of the volume with the same name. It takes a
+// name as ClaimNamed does.
+func markBound(s *drtest.Site, name string) {
+	s.T.Helper()
+	claim := drtest.Get(s, drtest.ClaimNamed(name))
+	name = claim.Name
+	s.EditVolume(name, func(pv *corev1.PersistentVolume) { pv.Spec.ClaimRef.UID = claim.UID })
+	s.Bind(name)
+	claim.Status.Phase = corev1.ClaimBound
+	require.NoError(s.T, s.Admin.Status().Update(s.T.Context(), claim))
+}
+
+// outputLine is a line that the plugin has printed, and when it did.
+type outputLine struct {
+	text string
+	at   time.Time
+}
+
+type transcript []outputLine
+
+// end returns the time of the last line.
+func (lines transcript) end() time.Time { return lines[len(lines)-1].at }
+
+// since returns the lines, each with the seconds that had passed since the given time.
+func (lines transcript) since(zero time.Time) string {
+	var text strings.Builder
+	for _, line := range lines {
+		fmt.Fprintf(&text, "%+9.2f s  %s\n", line.at.Sub(zero).Seconds(), line.text)
+	}
+	return text.String()
+}
+
+// runProgram runs a volume command that has to succeed, and waits until its programs in the toolboxes have ended too.
+// It calls onLine for each line of the output. That function must not block, and can be nil.
+func runProgram(w *pluginsites.Sites, program string, onLine func(string), args ...string) transcript {
+	w.T.Helper()
+	began := time.Now()
+	cmd := exec.CommandContext(w.T.Context(), program, slices.Concat([]string{"volume"}, args)...)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+w.Kubeconfig)
+	output, err := cmd.StdoutPipe()
+	require.NoError(w.T, err)
+	cmd.Stderr = cmd.Stdout
+	require.NoError(w.T, cmd.Start())
+	lines, err := readLines(output, onLine)
+	require.NoError(w.T, errors.Join(err, cmd.Wait()), "%s:\n%s", cmd, lines.since(began))
+	w.Running.Wait()
+	return lines
+}
+
+// readLines joins the lines that the plugin has wrapped, which it indents.
+func readLines(output io.Reader, onLine func(string)) (transcript, error) {
+	var lines transcript
+	scanner := bufio.NewScanner(output)
+	for scanner.Scan() {
+		if more, isIndented := strings.CutPrefix(scanner.Text(), "  "); isIndented && len(lines) > 0 {
+			lines[len(lines)-1].text += " " + more
+			continue
+		}
+		lines = append(lines, outputLine{scanner.Text(), time.Now()})
+		if onLine != nil {
+			onLine(scanner.Text())
+		}
+	}
+	return lines, scanner.Err()
+}

@@ -1,0 +1,124 @@
+//go:build linux
+
+package disaster
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/pluginsites"
+)
+
+// demoVolumeSize is in bytes. Over the slow link, a transfer of all of it would take more than a minute.
+const demoVolumeSize = 16 << 20
+
+// demo is a Sites that can be used from a shell.
+type demo struct {
+	*pluginsites.Sites
+
+	// dir has the programs and the kubeconfig, and the file "environment", which makes a shell use them.
+	dir string
+}
+
+// startDemo returns two sites, of which east has the empty PVC shop/data.
+func startDemo(t *testing.T) *demo {
+	t.Helper()
+	// Ceph 18 comes from a stable release of Debian, whose packages don't change under a newcomer's feet.
+	d := &demo{Sites: pluginsites.Start(t, func(ctx context.Context, _ string) (*plainceph.Pair, error) {
+		return plainceph.Start(ctx, "18")
+	})}
+	d.dir = filepath.Dir(d.Kubeconfig)
+	d.AllowsFailures.Store(true)
+	for _, s := range []*drtest.Site{d.East, d.West} {
+		s.MapOptions, s.Capacity = "krbd:notrim,noshare", fmt.Sprint(demoVolumeSize>>20, "Mi")
+		s.EditClass(func(class *storagev1.StorageClass) {
+			class.UID, class.VolumeBindingMode = "", new(storagev1.VolumeBindingWaitForFirstConsumer)
+			class.Parameters["imageFeatures"], class.Parameters["mapOptions"] = drtest.ImageFeatures, s.MapOptions
+		})
+		// The documentation reaches the toolbox through its Deployment.
+		s.Apply(fmt.Sprintf(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s, namespace: rook-%s},
+  spec: {selector: {matchLabels: {app: %[1]s}},
+    template: {metadata: {labels: {app: %[1]s}}, spec: {containers: [{name: toolbox, image: ceph}]}}}}`,
+			toolbox.App, s.Name))
+		go wait.UntilWithContext(t.Context(), func(ctx context.Context) { bindVolumes(s, ctx) }, 200*time.Millisecond)
+	}
+	d.East.Provision("data", "data", fmt.Sprintf("--size=%dM", demoVolumeSize>>20), "--object-size=256K")
+	d.writeFiles()
+	return d
+}
+
+// bindVolumes does what Kubernetes' controllers do with a PVC that names its PersistentVolume, and lets deleted objects
+// go. It ignores errors, because it runs again soon.
+func bindVolumes(s *drtest.Site, ctx context.Context) {
+	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
+	_, _ = s.Admin.List(ctx, claims), s.Admin.List(ctx, volumes)
+	release := func(object client.Object) {
+		if object.GetDeletionTimestamp() != nil {
+			object.SetFinalizers(nil)
+			_ = s.Admin.Update(ctx, object)
+		}
+	}
+	for _, pv := range volumes.Items {
+		release(&pv)
+	}
+	for _, claim := range claims.Items {
+		release(&claim)
+		pv := &corev1.PersistentVolume{}
+		if claim.Status.Phase == corev1.ClaimBound ||
+			s.Admin.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv) != nil || pv.Spec.ClaimRef == nil {
+			continue
+		}
+		pv.Spec.ClaimRef.UID = claim.UID
+		err := s.Admin.Update(ctx, pv)
+		pv.Status.Phase = corev1.VolumeBound
+		if err == nil && s.Admin.Status().Update(ctx, pv) == nil {
+			claim.Status = corev1.PersistentVolumeClaimStatus{
+				Phase: corev1.ClaimBound, Capacity: pv.Spec.Capacity, AccessModes: pv.Spec.AccessModes,
+			}
+			_ = s.Admin.Status().Update(ctx, &claim)
+		}
+	}
+}
+
+// writeFiles fills the directory with what testdata/demo/site and a shell need.
+func (d *demo) writeFiles() {
+	d.T.Helper()
+	write := func(name, text string) {
+		require.NoError(d.T, os.WriteFile(filepath.Join(d.dir, name), []byte(text), 0o700))
+	}
+	require.NoError(d.T, os.CopyFS(d.dir, os.DirFS("testdata/demo")))
+	require.NoError(d.T, os.Symlink(*demoProgram, filepath.Join(d.dir, "kubectl-rook_clusterset")))
+	if _, err := exec.LookPath("kubectl"); err != nil {
+		write("kubectl", `#!/bin/sh
+[ "$1" = rook-clusterset ] || { echo "Without kubectl on this machine, only the plugin works." >&2; exit 1; }
+shift
+exec kubectl-rook_clusterset "$@"
+`)
+	}
+	write("environment", fmt.Sprintf(
+		"export PATH=%[1]q:$PATH:/usr/sbin KUBECONFIG=%[1]q/kubeconfig KUBECACHEDIR=%[1]q/cache\n", d.dir))
+	write("image", drtest.ImageOf("data"))
+	for i, s := range []*drtest.Site{d.East, d.West} {
+		write(s.Name+".pid", d.Toolboxes[i].PID())
+		write(s.Name+".toolbox", strings.Join(d.Toolboxes[i].Shell(), "\n"))
+	}
+	config, err := os.ReadFile(d.Kubeconfig)
+	require.NoError(d.T, err)
+	write("kubeconfig.with-east", string(config))
+	d.RefuseConnectionsToEast(filepath.Join(d.dir, "kubeconfig.without-east"))
+}
