@@ -36,8 +36,11 @@ func Nodes(ctx context.Context) (string, error) { return run(ctx, "nodes.sh") }
 // can create it.
 func Ceph(ctx context.Context) (string, error) { return run(ctx, "ceph.sh") }
 
-// CephRelease is Ceph for the release 18 or 20. For the release "image", the directory only has ceph-root, which comes
-// from the archive that the variable ROOK_CLUSTERSET_CEPH_IMAGE names.
+// NewestCeph is the name of the newest release of Ceph that Debian has.
+const NewestCeph = "newest"
+
+// CephRelease is Ceph for the release 18, for NewestCeph, or for the number of that release. For the release "image",
+// the directory only has ceph-root, which comes from the archive that the variable ROOK_CLUSTERSET_CEPH_IMAGE names.
 func CephRelease(ctx context.Context, release string) (string, error) {
 	if release == "image" {
 		return run(ctx, "ceph-image.sh", os.Getenv("ROOK_CLUSTERSET_CEPH_IMAGE"))

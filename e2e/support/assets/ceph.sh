@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
-# ceph.sh [18|20] prints the directory that holds Debian's build of this release of Ceph: ceph-root/, for chroot, and ceph.tar, the
-# same as a container image. It is made once, with debootstrap, as root. The mirror is the one that the machine's own apt uses.
+# ceph.sh [18|newest|NUMBER] prints the directory that holds Debian's build of a release of Ceph: ceph-root/, for chroot, and ceph.tar,
+# the same as a container image. It is made once, with debootstrap, as root. The mirror is the one that the machine's own apt uses.
+#
+# newest is the release that Debian sid has when the directory is made. Any number other than 18 means the same directory, but the script
+# then fails unless it has that release.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-release=${1:-18}
+wanted=${1:-18}
 packages=(ceph-mon ceph-osd ceph-mgr ceph-common rbd-mirror iproute2 procps)
-case $release in
-18) suite=trixie ;;
-20)
-	suite=sid
+case $wanted in
+18) name=18 suite=trixie ;;
+newest | [2-9][0-9])
+	name=-newest suite=sid
 	# Rook's operator prepares disks with ceph-volume, and its probe of an MDS needs jq.
 	packages+=(ceph-mds python3-cephfs ceph-volume lvm2 gdisk parted udev cryptsetup-bin jq)
 	;;
-*) say "Ceph $release is not available: use 18 or 20" && exit 1 ;;
+*) say "Ceph $wanted is not available: use 18 or newest" && exit 1 ;;
 esac
 image=localhost/ceph:e2e
 
@@ -42,10 +45,8 @@ make_root() {
 	# The lists of sid expire after a week, and a mirror can be older. apt still verifies their signatures.
 	inside apt-get update -q -o Acquire::Check-Valid-Until=false >&2
 	inside apt-get install -qy --no-install-recommends "${packages[@]}" >&2
-	local installed
-	installed=$(inside dpkg-query -W -f '${Version}' ceph-mon)
-	[[ $installed == "$release".* ]] || { say "Debian $suite now has Ceph $installed instead of $release: update ceph.sh" && exit 1; }
-	if [ "$release" = 18 ]; then
+	inside dpkg-query -W -f '${Version}' ceph-mon >"$building/version"
+	if [ "$wanted" = 18 ]; then
 		# Each module of the mgr imports this package, which fails in the mgr's Python. No test needs a password hash.
 		rm -r "$root/usr/lib/python3/dist-packages/bcrypt"
 		touch "$root/usr/lib/python3/dist-packages/bcrypt.py"
@@ -58,8 +59,8 @@ make_root() {
 
 # common.sh has no part in the key: Ceph is made anew only if what goes into it changes.
 key=$(keyed "" ceph.sh)
-dir=$cache/ceph$release-$key
-one_at_a_time "ceph$release"
+dir=$cache/ceph$name-$key
+one_at_a_time "ceph$name"
 if [ ! -d "$dir" ]; then
 	[ "$(id -u)" = 0 ] || { say "Ceph's root directory has to be made as root" && exit 1; }
 	new_directory
@@ -70,6 +71,11 @@ if [ ! -d "$dir" ]; then
 	pack "$image" "$building/ceph.tar" /bin/sh "$building/layer.tar"
 	rm "$building/layer.tar"
 	done_with_directory "$dir"
+fi
+installed=$(<"$dir/version")
+if [ "$wanted" != newest ] && [[ $installed != "$wanted".* ]]; then
+	say "$dir has Ceph $installed from Debian $suite, not Ceph $wanted. Use the release newest, or that number."
+	exit 1
 fi
 touch "$dir"
 printf '%s\n' "$dir"
