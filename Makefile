@@ -378,14 +378,9 @@ bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its li
 bench-short: ## Measure less (5 minutes)
 	@go run ./e2e/bench -short
 
-# The program or the commit with which bench-volumes compares this tree. The limits are meant for this commit, which asks for every
-# possible object of a volume. `make bench-volumes BASELINE=` leaves it out.
-BASELINE ?= 04a2f669
-# The same for forced failovers. This commit promotes three volumes at a time, and only after it has waited for rbd-mirror.
-DISASTER_BASELINE ?= 4555ec93
-# A regular expression that selects among the volumes 4GiB, 256GiB, 65536-objects and 2TiB.
+# A regular expression that selects among the cases of e2e/bench/README.md, such as 4GiB or forced-200.
 VOLUMES ?=
-# The number of failovers with each program. With 0, it depends on the volume.
+# The number of planned failovers of one volume, with the plugin and by hand. With 0, it depends on the volume.
 RUNS ?= 0
 # With OUTPUT=1, each line of the plugin's output is shown with its time since the application stopped.
 OUTPUT ?=
@@ -394,13 +389,8 @@ OUTPUT ?=
 bench-volumes: export PATH := $(PATH):/usr/sbin:/sbin
 bench-volumes: e2e-volumes-prepare build ## Measure planned and forced failovers with real Ceph, and check their limits (root)
 	@e2e/support/assets/program.sh etcd kube-apiserver >/dev/null
-	@baseline="$(abspath $(BASELINE))"; \
-	  if [ -n "$$baseline" ] && [ ! -f "$$baseline" ]; then baseline=$$(e2e/support/assets/earlier.sh "$(BASELINE)")/rook-clusterset; fi; \
-	  disaster="$(abspath $(DISASTER_BASELINE))"; \
-	  if [ -n "$$disaster" ] && [ ! -f "$$disaster" ]; then \
-	    disaster=$$(e2e/support/assets/earlier.sh "$(DISASTER_BASELINE)")/rook-clusterset; fi; \
-	  go test -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' ./e2e/bench/volumes -program "$(CURDIR)/bin/rook-clusterset" \
-	    -baseline "$$baseline" -disaster-baseline "$$disaster" -runs $(RUNS) $(if $(OUTPUT),-show-output)
+	go test -C e2e/bench/volumes -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' \
+	  -program "$(CURDIR)/bin/rook-clusterset" -runs $(RUNS) $(if $(OUTPUT),-show-output)
 
 .PHONY: stress
 stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 to 25 minutes)

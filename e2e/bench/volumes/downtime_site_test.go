@@ -3,16 +3,9 @@
 package volumes
 
 import (
-	"bufio"
 	_ "embed"
 	"encoding/json"
-	"errors"
-	"flag"
 	"fmt"
-	"io"
-	"os"
-	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -33,70 +26,74 @@ import (
 //go:embed testdata/site.py
 var siteScript string
 
-var disasterBaseline = flag.String("disaster-baseline", "",
-	"the absolute path of the plugin with which TestDowntime compares forced failovers")
-
 const (
 	siteNamespaces, volumesPerNamespace = 20, 10
 	// chunkSize is the size of an object.
 	chunkSize = 4 << 20
 	// largeChunks make 2 GiB.
 	largeChunks = 512
+	// changedChunks is the number of objects that each of the last transfers of a half-copied volume changes.
+	changedChunks = 5
+
+	// growthLimit is the share of a volume's data by which going back to a recovery point may grow the pool.
+	growthLimit = 0.1
+	// plannedSiteLimit is the highest ratio of the time of a planned failover of 200 volumes to that by hand.
+	plannedSiteLimit = 3
 )
 
-// measureDisasters adds the cases of TestDowntime that run with Ceph's default timeouts. Each build gets new clusters.
+// measureDisasters adds the cases of TestDowntime that run with Ceph's default timeouts. A forced failover can't be
+// undone quickly, so the same work by hand gets new clusters.
 func measureDisasters(t *testing.T, results *downtimeResults) {
 	t.Helper()
-	withEachBuild := func(name string, do func(s *measuredSite, isBaseline bool)) {
+	// compare only reports a case if both ways have left the right data.
+	compare := func(name string, withPlugin, byHand func(*measuredSite), report func()) {
 		t.Run(name, func(t *testing.T) {
-			t.Run("this build", func(t *testing.T) { do(newMeasuredSite(t, *measuredProgram), false) })
-			if *disasterBaseline != "" {
-				t.Run("baseline", func(t *testing.T) { do(newMeasuredSite(t, *disasterBaseline), true) })
+			finished := 0
+			for i, do := range []func(*measuredSite){withPlugin, byHand} {
+				t.Run([]string{"plugin", "by hand"}[i], func(t *testing.T) {
+					do(newMeasuredSite(t))
+					finished++
+				})
+			}
+			if finished == 2 {
+				report()
 			}
 		})
 	}
-	withEachBuild("forced-200", func(s *measuredSite, isBaseline bool) {
-		first, end, memory := s.forceSite(isBaseline)
-		results.add("forced-200: until the command ends", end, isBaseline, 0.15)
-		results.add("forced-200: until the first namespace is ready", first, isBaseline, 0.1)
-		if !isBaseline {
-			results.notes = append(results.notes, fmt.Sprintf("forced-200: the toolbox was limited to %s, and used %s",
-				measure.Mebibytes(toolboxMemory), measure.Mebibytes(int64(memory))))
-		}
-	})
-	withEachBuild("half-copied-2GiB", func(s *measuredSite, isBaseline bool) {
-		results.add("half-copied-2GiB: until the command ends", s.forceHalfCopied(), isBaseline, 0.35)
-	})
-	var growth int64
-	withEachBuild("as-of-2GiB", func(s *measuredSite, isBaseline bool) {
-		if !isBaseline {
-			growth = s.goBack()
-			results.notes = append(results.notes, "as-of-2GiB: the pool grew by "+measure.Mebibytes(growth))
-			return
-		}
-		reference := s.goBack()
-		results.notes = append(results.notes, "as-of-2GiB: with the baseline, it grew by "+measure.Mebibytes(reference))
-		results.CheckLimit("as-of-2GiB: growth of the pool", float64(growth)/float64(reference), 0.1, "")
-	})
-	t.Run("planned-200", func(t *testing.T) {
-		measured, byHand := newMeasuredSite(t, *measuredProgram).moveSite()
-		results.comparisons = append(results.comparisons, comparison{
-			what: "planned-200: until the command ends", measured: []time.Duration{measured},
-			referenceName: "by hand", reference: []time.Duration{byHand}, limit: 3,
+
+	var ours, reference forcedFailover
+	compare("forced-200", func(s *measuredSite) { ours = s.forceSite() },
+		func(s *measuredSite) { reference = s.forceSiteByHand() }, func() {
+			results.add("forced-200: until the command ends", ours.end, reference.end, noLimit)
+			results.add("forced-200: until the first namespace is ready", ours.first, reference.first, noLimit)
+			results.notef("forced-200: the toolbox was limited to %s, and used %s",
+				measure.Mebibytes(toolboxMemory), measure.Mebibytes(int64(ours.memory)))
 		})
+	compare("half-copied-2GiB", func(s *measuredSite) { ours = s.forceHalfCopied() },
+		func(s *measuredSite) { reference = s.forceHalfCopiedByHand() }, func() {
+			results.add("half-copied-2GiB: until the command ends", ours.end, reference.end, noLimit)
+		})
+	compare("as-of-2GiB", func(s *measuredSite) { ours = s.goBack() },
+		func(s *measuredSite) { reference = s.goBackByHand() }, func() {
+			results.add("as-of-2GiB: until the command ends", ours.end, reference.end, noLimit)
+			results.notef("as-of-2GiB: the pool grew by %s, and by hand by %s",
+				measure.Mebibytes(ours.growth), measure.Mebibytes(reference.growth))
+			results.CheckLimit("as-of-2GiB: growth of the pool, as a share of the volume's data",
+				float64(ours.growth)/(largeChunks*chunkSize), growthLimit, "")
+		})
+	t.Run("planned-200", func(t *testing.T) {
+		measured, byHand := newMeasuredSite(t).moveSite()
+		results.add("planned-200: until the command ends", measured, byHand, plannedSiteLimit)
 	})
 }
 
-// add enters the time of the measured program, or after that the time of the baseline.
-func (r *downtimeResults) add(what string, took time.Duration, isBaseline bool, limit float64) {
-	i := slices.IndexFunc(r.comparisons, func(c comparison) bool { return c.what == what })
-	switch {
-	case !isBaseline:
-		r.comparisons = append(r.comparisons,
-			comparison{what: what, measured: []time.Duration{took}, referenceName: "baseline", limit: limit})
-	case i >= 0:
-		r.comparisons[i].reference = []time.Duration{took}
-	}
+// forcedFailover has the measurements of one forced failover. Each case only fills in some of them.
+type forcedFailover struct {
+	// first and end are the times until the first namespace is ready, and until all work is done.
+	first, end time.Duration
+	// memory is the most that the toolbox has used, and growth is that of west's pool. Both are in bytes.
+	memory int
+	growth int64
 }
 
 // patch is a piece of random data in an image, which only depends on these fields.
@@ -124,16 +121,15 @@ func intoChunks(names []string, label string, chunks, length int) changeSet {
 type measuredSite struct {
 	*pluginsites.Sites
 
-	program string
-	names   []string
+	names []string
 	// want has the writes that the volumes must have after a failover.
 	want changeSet
 }
 
-func newMeasuredSite(t *testing.T, program string) *measuredSite {
+func newMeasuredSite(t *testing.T) *measuredSite {
 	t.Helper()
 	w := pluginsites.Start(t, plainceph.StartWithDefaults)
-	return &measuredSite{Sites: w, program: program, want: changeSet{}}
+	return &measuredSite{Sites: w, want: changeSet{}}
 }
 
 // forEach calls the function for a limited number of volumes at a time.
@@ -215,7 +211,7 @@ func (s *measuredSite) awaitReports(in *drtest.Site) {
 // volume then has to keep the new data.
 func (s *measuredSite) cutDuringTransfer(names ...string) {
 	s.awaitReports(s.West)
-	inFlight := intoChunks(names, "lost", min(5, len(s.want[names[0]])), chunkSize)
+	inFlight := intoChunks(names, "lost", min(changedChunks, len(s.want[names[0]])), chunkSize)
 	s.runClient(s.East, "write", inFlight)
 	require.NoError(s.T, s.Link.Slow(s.T.Context()))
 	drtest.Together(s.T, names, func(name string) {
@@ -236,8 +232,8 @@ func (s *measuredSite) cutDuringTransfer(names ...string) {
 func (s *measuredSite) run(args ...string) (transcript, time.Time) {
 	s.T.Helper()
 	began := time.Now()
-	output := runProgram(s.Sites, s.program, nil, args...)
-	fmt.Printf("%s  %s: volume %s took %.2f s\n", time.Now().Format(time.TimeOnly), s.program, strings.Join(args, " "),
+	output := runProgram(s.Sites, nil, args...)
+	fmt.Printf("%s  volume %s took %.2f s\n", time.Now().Format(time.TimeOnly), strings.Join(args, " "),
 		output.end().Sub(began).Seconds())
 	if *showsOutput {
 		fmt.Print(output.since(began))
@@ -256,57 +252,66 @@ func (s *measuredSite) requireMoved(to *drtest.Site) {
 	s.runClient(to, "check", s.want)
 }
 
-// forceSite returns the times until the first namespace is ready and until the command ends, and the most memory that
-// the toolbox has used. The baseline doesn't name namespaces, so its first "primary in west" counts instead.
-func (s *measuredSite) forceSite(isBaseline bool) (first, end time.Duration, memory int) {
+// loseSite protects 200 volumes, and loses east while three of them are being copied.
+func (s *measuredSite) loseSite() {
 	s.protectSite()
 	s.cutDuringTransfer(s.names[0], s.names[77], s.names[155])
+}
+
+func (s *measuredSite) forceSite() forcedFailover {
+	s.loseSite()
 	limit, err := s.Toolboxes[1].LimitMemory(toolboxMemory)
 	require.NoError(s.T, err)
 	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
 	s.requireMoved(s.West)
-	sign := " is ready in west"
-	if isBaseline {
-		sign = "primary in west"
-	}
-	ready := volume.Filter(output, func(line outputLine) bool { return strings.Contains(line.text, sign) })
-	require.NotEmpty(s.T, ready)
-	if !isBaseline {
-		require.Len(s.T, ready, siteNamespaces)
-	}
-	memory, err = limit.Peak()
+	ready := volume.Filter(output, func(line outputLine) bool {
+		return strings.Contains(line.text, " is ready in west")
+	})
+	require.Len(s.T, ready, siteNamespaces)
+	memory, err := limit.Peak()
 	require.NoError(s.T, err)
-	return ready[0].at.Sub(began), output.end().Sub(began), memory
+	return forcedFailover{first: ready[0].at.Sub(began), end: output.end().Sub(began), memory: memory}
 }
 
-func (s *measuredSite) forceHalfCopied() time.Duration {
+// loseLarge protects a volume of 2 GiB, and loses east while it is being copied.
+func (s *measuredSite) loseLarge() {
 	s.protectLarge()
 	// Without a second transfer, Ceph would roll back to an empty image, which differs in every object.
-	s.keep(intoChunks(s.names, "second", 5, chunkSize))
+	s.keep(intoChunks(s.names, "second", changedChunks, chunkSize))
 	s.Mirror(s.East, s.West, measuredName)
 	s.cutDuringTransfer(measuredName)
-	// Either build would wait for the next report, which comes at a random moment within 30 seconds.
+	// The plugin would wait for the next report, which comes at a random moment within 30 seconds.
 	s.awaitReports(s.West)
-	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
-	s.requireMoved(s.West)
-	return output.end().Sub(began)
 }
 
-// goBack returns by how many bytes west's pool grows when 1,280 writes of 16 KiB are undone.
-func (s *measuredSite) goBack() int64 {
+func (s *measuredSite) forceHalfCopied() forcedFailover {
+	s.loseLarge()
+	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
+	s.requireMoved(s.West)
+	return forcedFailover{end: output.end().Sub(began)}
+}
+
+// spoilLarge protects a volume of 2 GiB, keeps a recovery point, and then mirrors 1,280 writes of 16 KiB. It returns
+// the time of the point, and those writes.
+func (s *measuredSite) spoilLarge() (point time.Time, scattered []patch) {
 	s.protectLarge()
-	point := s.keepPoint(measuredName)
-	var scattered []patch
+	point = s.keepPoint(measuredName)
 	for n := range 1280 {
 		scattered = append(scattered, patch{"bad", n%largeChunks*chunkSize + n%251*(16<<10), 16 << 10})
 	}
 	s.runClient(s.East, "write", changeSet{measuredName: scattered})
 	s.Mirror(s.East, s.West, measuredName)
+	return point, scattered
+}
+
+func (s *measuredSite) goBack() forcedFailover {
+	point, _ := s.spoilLarge()
 	before := s.allocated(s.West)
-	s.run("failover", "east", "west", measuredName, "--force", "--yes", "--as-of="+point.Format(time.RFC3339))
+	output, began := s.run("failover", "east", "west", measuredName, "--force", "--yes",
+		"--as-of="+point.Format(time.RFC3339))
 	growth := s.allocated(s.West) - before
 	s.requireMoved(s.West)
-	return growth
+	return forcedFailover{end: output.end().Sub(began), growth: growth}
 }
 
 // keepPoint gives west a recovery point of the present data, as the agent would, and returns its time.
@@ -319,7 +324,8 @@ func (s *measuredSite) keepPoint(name string) time.Time {
 		Image: points.ImageName(drtest.ImageOf(name), at), Time: at,
 	}
 	var err error
-	point.Kept, err = s.West.Pool().Keep(s.T.Context(), drtest.ImageOf(name), s.West.Image(name).Newest().ID, point.Image)
+	point.Kept, err = s.West.Pool().
+		Keep(s.T.Context(), drtest.ImageOf(name), s.West.Image(name).Newest().ID, point.Image)
 	require.NoError(s.T, err)
 	require.NoError(s.T, records.Points.Put(s.T.Context(), s.West.SideOf(name), point.Image, point))
 	return at
@@ -388,58 +394,4 @@ func markBound(s *drtest.Site, name string) {
 	s.Bind(name)
 	claim.Status.Phase = corev1.ClaimBound
 	require.NoError(s.T, s.Admin.Status().Update(s.T.Context(), claim))
-}
-
-// outputLine is a line that the plugin has printed, and when it did.
-type outputLine struct {
-	text string
-	at   time.Time
-}
-
-type transcript []outputLine
-
-// end returns the time of the last line.
-func (lines transcript) end() time.Time { return lines[len(lines)-1].at }
-
-// since returns the lines, each with the seconds that had passed since the given time.
-func (lines transcript) since(zero time.Time) string {
-	var text strings.Builder
-	for _, line := range lines {
-		fmt.Fprintf(&text, "%+9.2f s  %s\n", line.at.Sub(zero).Seconds(), line.text)
-	}
-	return text.String()
-}
-
-// runProgram runs a volume command that has to succeed, and waits until its programs in the toolboxes have ended too.
-// It calls onLine for each line of the output. That function must not block, and can be nil.
-func runProgram(w *pluginsites.Sites, program string, onLine func(string), args ...string) transcript {
-	w.T.Helper()
-	began := time.Now()
-	cmd := exec.CommandContext(w.T.Context(), program, slices.Concat([]string{"volume"}, args)...)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+w.Kubeconfig)
-	output, err := cmd.StdoutPipe()
-	require.NoError(w.T, err)
-	cmd.Stderr = cmd.Stdout
-	require.NoError(w.T, cmd.Start())
-	lines, err := readLines(output, onLine)
-	require.NoError(w.T, errors.Join(err, cmd.Wait()), "%s:\n%s", cmd, lines.since(began))
-	w.Running.Wait()
-	return lines
-}
-
-// readLines joins the lines that the plugin has wrapped, which it indents.
-func readLines(output io.Reader, onLine func(string)) (transcript, error) {
-	var lines transcript
-	scanner := bufio.NewScanner(output)
-	for scanner.Scan() {
-		if more, isIndented := strings.CutPrefix(scanner.Text(), "  "); isIndented && len(lines) > 0 {
-			lines[len(lines)-1].text += " " + more
-			continue
-		}
-		lines = append(lines, outputLine{scanner.Text(), time.Now()})
-		if onLine != nil {
-			onLine(scanner.Text())
-		}
-	}
-	return lines, scanner.Err()
 }

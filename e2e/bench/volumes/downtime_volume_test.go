@@ -63,9 +63,13 @@ func (v *measuredVolume) logf(format string, args ...any) {
 
 // runClient runs testdata/sparse.py in the site where the volume is primary.
 func (v *measuredVolume) runClient(verb string) error {
-	_, err := v.from.Run(v.T.Context(), nil, "python3", "-c", sparseScript, verb, plainceph.Pool,
-		drtest.ImageOf(measuredName), strconv.Itoa(v.changes))
+	_, err := v.runClientIn(v.from, verb)
 	return err
+}
+
+func (v *measuredVolume) runClientIn(s *drtest.Site, verb string) ([]byte, error) {
+	return s.Run(v.T.Context(), nil, "python3", "-c", sparseScript, verb, plainceph.Pool,
+		drtest.ImageOf(measuredName), strconv.Itoa(v.changes))
 }
 
 func (v *measuredVolume) changeBlock() error {
@@ -73,8 +77,8 @@ func (v *measuredVolume) changeBlock() error {
 	return v.runClient("change")
 }
 
-func (v *measuredVolume) protect(program string) {
-	runProgram(v.Sites, program, nil, "protect", v.from.Name, v.to.Name, measuredName, "--interval=1d")
+func (v *measuredVolume) protect() {
+	runProgram(v.Sites, nil, "protect", v.from.Name, v.to.Name, measuredName, "--interval=1d")
 	markBound(v.to, measuredName)
 	v.logf("protected the volume")
 }
@@ -96,18 +100,36 @@ func (v *measuredVolume) checkFailover() {
 // total also includes all Ceph daemons, but not the API servers.
 type verifyCPU struct{ clients, total time.Duration }
 
-func (v *measuredVolume) verify(program string) verifyCPU {
+func (v *measuredVolume) verify() verifyCPU {
+	return v.measureCPU("verify", func() {
+		began := time.Now()
+		output := runProgram(v.Sites, nil, "verify", v.from.Name, v.to.Name, measuredName)
+		if *showsOutput {
+			fmt.Print(output.since(began))
+		}
+	})
+}
+
+// verifyByHand reads the objects of the image in each site, and compares their checksums.
+func (v *measuredVolume) verifyByHand() verifyCPU {
+	return v.measureCPU("the comparison by hand", func() {
+		original, err := v.runClientIn(v.from, "digest")
+		require.NoError(v.T, err)
+		copied, err := v.runClientIn(v.to, "digest")
+		require.NoError(v.T, err)
+		require.Equal(v.T, string(original), string(copied))
+	})
+}
+
+func (v *measuredVolume) measureCPU(what string, do func()) verifyCPU {
 	v.awaitIdleMirror()
 	daemonsBefore := v.cpuOfDaemons()
 	clientsBefore, began := v.cpuOfEndedChildren(), time.Now()
-	output := runProgram(v.Sites, program, nil, "verify", v.from.Name, v.to.Name, measuredName)
+	do()
 	clients, elapsed := v.cpuOfEndedChildren()-clientsBefore, time.Since(began)
 	daemons := v.cpuOfDaemons() - daemonsBefore
-	v.logf("%s: verify took %.2f s. The clients used %.2f s of CPU time, and Ceph's daemons %.2f s", program,
+	v.logf("%s took %.2f s. The clients used %.2f s of CPU time, and Ceph's daemons %.2f s", what,
 		elapsed.Seconds(), clients.Seconds(), daemons.Seconds())
-	if *showsOutput {
-		fmt.Print(output.since(began))
-	}
 	return verifyCPU{clients: clients, total: clients + daemons}
 }
 
@@ -140,18 +162,18 @@ func downtimesOf(failovers []timedFailover) (downtimes []time.Duration) {
 	return downtimes
 }
 
-// failOverRepeatedly gives each run a random moment in its own part of stopWindow, so that a few runs cover all of it.
-func (v *measuredVolume) failOverRepeatedly(program string, runs int) (failovers []timedFailover) {
-	part := stopWindow / time.Duration(runs)
+// failOverRepeatedly gives each run a random moment in its own share of stopWindow, so that a few runs cover it.
+func (v *measuredVolume) failOverRepeatedly(runs int) (failovers []timedFailover) {
+	share := stopWindow / time.Duration(runs)
 	for run := range runs {
-		failovers = append(failovers, v.failOver(program, earliestStop+time.Duration(run)*part+rand.N(part)))
+		failovers = append(failovers, v.failOver(earliestStop+time.Duration(run)*share+rand.N(share)))
 	}
 	return failovers
 }
 
 // failOver runs failover --wait-for-stop. When the command asks for the stop, the application changes one block, and
 // stops after the delay.
-func (v *measuredVolume) failOver(program string, delay time.Duration) timedFailover {
+func (v *measuredVolume) failOver(delay time.Duration) timedFailover {
 	v.awaitIdleMirror()
 	pod := v.startApplication()
 	stops := make(chan time.Time, 1)
@@ -167,7 +189,7 @@ func (v *measuredVolume) failOver(program string, delay time.Duration) timedFail
 		}
 	}
 	// Each wait is for one block at most. After the timeout, the command fails, and its output says why.
-	output := runProgram(v.Sites, program, func(line string) {
+	output := runProgram(v.Sites, func(line string) {
 		if strings.HasPrefix(line, "You can stop the application") {
 			go stop()
 		}
@@ -180,7 +202,7 @@ func (v *measuredVolume) failOver(program string, delay time.Duration) timedFail
 	})
 	require.GreaterOrEqual(v.T, end, 0, "the command has to say where the volume is:\n%s", output.since(stopped))
 	downtime := output[end].at.Sub(stopped)
-	v.logf("%s: the failover to %s had a downtime of %.2f s", program, v.to.Name, downtime.Seconds())
+	v.logf("the failover to %s had a downtime of %.2f s", v.to.Name, downtime.Seconds())
 	if *showsOutput {
 		fmt.Print(output.since(stopped))
 	}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the directory that holds the program and the manifests of an earlier commit, for the upgrade test and for bench-volumes.
+# Prints the directory that holds the program and the manifests of an earlier commit, for the upgrade test.
 # The argument names the commit. The default is the last release before HEAD, or a fixed commit as long as there is no such release.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"

@@ -1,4 +1,4 @@
-"""Changes the same part of each object in all mirrored images of a pool, and can then take their mirror snapshots.
+"""Changes the same range of each object in all mirrored images of a pool, and can then take their mirror snapshots.
 
 Usage: python3 -c SCRIPT POOL SEED OFFSET LENGTH SNAPSHOT, where OFFSET and LENGTH are in bytes, and SNAPSHOT is true or
 false. The data only depends on SEED. It waits until the peer has the snapshots, and prints how many

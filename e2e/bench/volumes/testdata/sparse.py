@@ -1,9 +1,10 @@
 """A client of an image of any size, for the benchmark of the downtime.
 
-Usage: python3 -c SCRIPT fill|change|check POOL IMAGE CHANGES
+Usage: python3 -c SCRIPT fill|change|check|digest POOL IMAGE CHANGES
 
 fill writes 64 chunks of 4 MiB at equal distances. change writes the block of 4 KiB with the number CHANGES, which
-counts from 1. check fails unless the image has exactly the data of fill and of that many changes.
+counts from 1. check fails unless the image has exactly the data of fill and of that many changes. digest prints a
+checksum of the objects that librbd lists, which is how an admin would compare an image with its copy.
 """
 import hashlib
 import sys
@@ -46,15 +47,27 @@ def check(pool, image, changes):
             sys.exit("the 4 MiB at offset {} have the wrong data".format(start))
 
 
+def digest(image):
+    extents, checksum = [], hashlib.sha256()
+    image.diff_iterate(0, image.size(), None, lambda *extent: extents.append(extent), whole_object=True)
+    for offset, length, exists in extents:
+        if exists:
+            checksum.update(str(offset).encode())
+            checksum.update(image.read(offset, length))
+    return checksum.hexdigest()
+
+
 def main(verb, pool_name, name, changes):
     with rados.Rados(conffile="") as cluster, cluster.open_ioctx(pool_name) as pool, \
-            rbd.Image(pool, name, read_only=verb == "check") as image:
+            rbd.Image(pool, name, read_only=verb in ("check", "digest")) as image:
         if verb == "fill":
             for offset in chunk_offsets(image):
                 image.write(data_at(offset, CHUNK_SIZE), offset)
         elif verb == "change":
             offset = block_offset(image, int(changes))
             image.write(data_at(offset, BLOCK_SIZE), offset)
+        elif verb == "digest":
+            print(digest(image))
         else:
             check(pool, image, int(changes))
 
