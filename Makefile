@@ -68,7 +68,7 @@ demo-disaster: ## Lose a site and get its data back, with real Ceph (root, Debia
 	@[ -f /etc/debian_version ] || { echo "This demo needs Debian, from whose packages it installs Ceph." >&2; exit 1; }
 	@unshare --net --pid --mount --fork true || { echo "This demo has to create namespaces. In a container, use --privileged." >&2; exit 1; }
 	@e2e/support/assets/debian.sh
-	@e2e/support/assets/ceph.sh >/dev/null & trap wait EXIT; $(MAKE) -s build; e2e/support/assets/program.sh etcd kube-apiserver >/dev/null; wait $$!
+	@e2e/support/assets/ceph.sh newest >/dev/null & trap wait EXIT; $(MAKE) -s build; e2e/support/assets/program.sh etcd kube-apiserver >/dev/null; wait $$!
 	@go test -C e2e/demo/disaster -count=1 -timeout 0 -run '^TestDisasterDemo$$' -demo "$(CURDIR)/bin/rook-clusterset" $(if $(KEEP),-keep-demo)
 
 # The directory for the kubeconfig and the programs of the playground.
@@ -265,10 +265,15 @@ e2e-move-faults: e2e-prepare ## Test faults while mons move, with real Ceph
 
 # CEPH_IMAGE is the archive of a Ceph image, with which e2e-volumes then runs instead of Debian's Ceph.
 CEPH_IMAGE ?=
-# The releases of Ceph for e2e-volumes. 18+20 has the daemons of 18 and the client of 20, which comes closest to Ceph 19.
-RELEASES ?= $(if $(CEPH_IMAGE),image,18 20 18+20)
+# The releases of Ceph for e2e-volumes. newest is the newest that Debian has, and its number means the same. 18+newest has the daemons of
+# 18 and the client of the newest, which comes closest to Ceph 19.
+RELEASES ?= $(if $(CEPH_IMAGE),image,18 newest 18+newest)
 # TESTS is a regular expression that selects tests of e2e-volumes.
 TESTS ?= .
+# The packages whose tests use the world of dr/drtest, without the demo and the benchmarks.
+VOLUME_PACKAGES = $(sort $(dir $(addprefix ./,$(shell git grep --untracked -lF '/dr/drtest"' -- 'dr/*_test.go' 'e2e/support/*_test.go'))))
+# go test runs all of these packages at once, and dr/drtest applies -parallel to their clusters together. It skips the model's tests.
+VOLUME_TEST = go test -count=1 -v -p $(words $(VOLUME_PACKAGES)) -parallel 4
 
 .PHONY: e2e-volumes e2e-volumes-short e2e-volumes-prepare e2e-groups bench-groups bench-link
 e2e-volumes e2e-volumes-short e2e-groups bench-groups bench-link: export PATH := $(PATH):/usr/sbin:/sbin
@@ -277,10 +282,12 @@ e2e-volumes: e2e-volumes-prepare ## Cut the link between two real Ceph clusters,
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) tcpdump $(if $(CEPH_IMAGE),skopeo umoci)
 	$(if $(CEPH_IMAGE),@e2e/support/assets/ceph-image.sh "$(abspath $(CEPH_IMAGE))" >/dev/null)
 	ROOK_CLUSTERSET_CEPH="$(RELEASES)" ROOK_CLUSTERSET_CEPH_IMAGE="$(abspath $(CEPH_IMAGE))" \
-	  go test -count=1 -parallel 4 -timeout 170m -v -run '$(TESTS)' ./dr/...
+	  $(VOLUME_TEST) -timeout 170m -run '$(TESTS)' $(VOLUME_PACKAGES)
 
-e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover at the main cut points, a resync, verify and a repair, with Ceph 18
-	ROOK_CLUSTERSET_CEPH=18 ROOK_CLUSTERSET_MAIN_CUTS=1 go test -count=1 -timeout 30m -v \
+e2e-volumes-short: e2e-volumes-prepare ## Test only a forced failover after the main cuts, a resync, verify and a repair, with the newest Ceph
+	@# The installation of Ceph mostly waits for the network and the disk, so it runs beside the compiler.
+	@e2e/support/assets/ceph.sh newest >/dev/null & trap wait EXIT; go list -export -test ./dr/failover ./dr/verify >/dev/null; wait $$!
+	ROOK_CLUSTERSET_CEPH=newest ROOK_CLUSTERSET_MAIN_CUTS=1 $(VOLUME_TEST) -timeout 30m \
 	  -run '^(TestVolumeHasTheDataOfTheTimeShown|TestVerifyFindsEachKindOfDamageAndRepairsIt|TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation)$$/^Ceph' \
 	  ./dr/failover ./dr/verify
 
@@ -289,15 +296,15 @@ CUTS ?= 20
 
 e2e-groups: e2e-volumes-prepare ## Fail over a consistency group again and again while a kernel client writes to it (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/group -cuts $(CUTS)
+	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/group -cuts $(CUTS)
 
 bench-groups: e2e-volumes-prepare ## Measure the pause and the forced failover of a consistency group with real Ceph (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./e2e/bench/volumes
+	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./e2e/bench/volumes
 
 bench-link: e2e-volumes-prepare ## Measure the pause of writes on a full link, and the speed of transfers on a long one, with real Ceph (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) vde-switch vde-wirefilter
-	ROOK_CLUSTERSET_CEPH=20 go test -count=1 -timeout 2h -v -run '^$$' -bench '^Benchmark.*Link$$' -benchtime 1x ./e2e/bench/volumes
+	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 2h -v -run '^$$' -bench '^Benchmark.*Link$$' -benchtime 1x ./e2e/bench/volumes
 
 e2e-volumes-prepare:
 	@[ "$$(id -u)" = 0 ] || { echo "this test needs root for network namespaces and mounts" >&2; exit 1; }

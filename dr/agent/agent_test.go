@@ -65,11 +65,14 @@ func TestAgentPassesChangesOnInBothDirections(t *testing.T) {
 			from.Label("a", "app", "")
 			from.Annotate("a", "note", from.Name)
 			from.Annotate("a", v1alpha1.SnapshotIntervalAnnotation, fmt.Sprint(i+1, "h"))
-			size, before := fmt.Sprint(i+2, "Mi"), drtest.Get(to, drtest.VolumeNamed("a")).Spec.Capacity.Storage().String()
+			size, before := fmt.Sprint(i+2, "Mi"), drtest.Get(to, drtest.VolumeNamed("a")).
+				Spec.Capacity.Storage().
+				String()
 			from.RBD("resize pool/%s --size=%dK", drtest.ImageOf("a"), (i+2)<<10)
 			from.Resize("a", size, size)
 			a.Settle()
-			require.Equal(t, before, drtest.Get(to, drtest.VolumeNamed("a")).Spec.Capacity.Storage().String(), "before the snapshot")
+			require.Equal(t, before, drtest.Get(to, drtest.VolumeNamed("a")).Spec.Capacity.Storage().String(),
+				"before the snapshot")
 			w.Mirror(from, to, "a")
 			a.Settle()
 
@@ -98,7 +101,8 @@ func TestRemovingTheLabelDoesNotEndTheProtection(t *testing.T) {
 		a := w.WithVolumes("a").StartAgents()
 		a.Await("a", status.Protected)
 		refused := w.Command()
-		require.ErrorContains(t, drtest.RunUnprotect(refused), "give the PVC the label rook-clusterset.io/protect=false")
+		require.ErrorContains(t, drtest.RunUnprotect(refused),
+			"give the PVC the label rook-clusterset.io/protect=false")
 		require.Zero(t, refused.Writes)
 
 		w.East.Label("a", v1alpha1.ProtectLabel, "false")
@@ -253,7 +257,9 @@ func TestAgentDoesNotTrustThePeersRecords(t *testing.T) {
 			p.Spec.CSI.NodeStageSecretRef = &corev1.SecretReference{Namespace: "bank", Name: "other"}
 			p.Annotations["meta.helm.sh/release-name"] = "other"
 		}, true},
-		"a local image":     {func(p pv) { p.Spec.CSI.VolumeAttributes["imageName"] = drtest.ImageOf("private") }, false},
+		"a local image": {
+			func(p pv) { p.Spec.CSI.VolumeAttributes["imageName"] = drtest.ImageOf("private") }, false,
+		},
 		"a local PV's name": {func(p pv) { p.Name = drtest.VolumeNamed("private").Name }, false},
 		"another namespace": {func(p pv) { p.Spec.ClaimRef.Namespace = "bank" }, false},
 		"an unknown fsType": {func(p pv) { p.Spec.CSI.FSType = "other" }, false},
@@ -281,7 +287,8 @@ func TestAgentDoesNotTrustThePeersRecords(t *testing.T) {
 					w.West.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a"))
 					w.Disaster()
 					w.Command().Must(drtest.ForceWest)
-					require.Equal(t, "node-of-west", drtest.Get(w.West, drtest.VolumeNamed("a")).Spec.CSI.NodeStageSecretRef.Name)
+					require.Equal(t, "node-of-west",
+						drtest.Get(w.West, drtest.VolumeNamed("a")).Spec.CSI.NodeStageSecretRef.Name)
 					return
 				}
 				created := drtest.Get(w.West, drtest.VolumeNamed("a"))
@@ -399,7 +406,9 @@ func TestAgentThatIsKilledAtAnyWriteNeedsNoHelp(t *testing.T) {
 
 func TestCommandWaitsForTheAgent(t *testing.T) {
 	for name, isKilled := range map[string]bool{"a slow write": false, "a kill": true} {
-		for kind, do := range map[string]drtest.Action{"planned": drtest.ToWest, "forced": drtest.ForceWest, "protect": drtest.RunProtect} {
+		for kind, do := range map[string]drtest.Action{
+			"planned": drtest.ToWest, "forced": drtest.ForceWest, "protect": drtest.RunProtect,
+		} {
 			t.Run(name+", "+kind, func(t *testing.T) {
 				drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 					a := w.WithVolumes("a", "b").StartAgents()
@@ -483,7 +492,8 @@ func TestAgentVerifiesACopyWhenItIsDue(t *testing.T) {
 				require.Equal(t, 1, a.OfEast.VerifyAll())
 				require.Zero(t, a.OfWest.VerifyAll())
 				a.Settle()
-				require.NoError(t, w.West.WriteObjects(t.Context(), drtest.ImageOf("a"), []*string{new("damaged")}, true))
+				require.NoError(t,
+					w.West.WriteObjects(t.Context(), drtest.ImageOf("a"), []*string{new("damaged")}, true))
 				a.OfEast.VolumeWrites()
 
 				c.pass(w)

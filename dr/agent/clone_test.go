@@ -83,9 +83,12 @@ func TestStateOfANewPVCWithoutACopy(t *testing.T) {
 		},
 		"a clone on CephFS": {func(s *drtest.Site) { s.ProvisionCephFS("new") }, fromSnapshot, status.NewClone},
 		"an ordinary PVC on CephFS": {
-			func(s *drtest.Site) { s.ProvisionCephFS("new") }, func(*corev1.PersistentVolumeClaim) {}, status.Unprotected,
+			func(s *drtest.Site) { s.ProvisionCephFS("new") }, func(*corev1.PersistentVolumeClaim) {},
+			status.Unprotected,
 		},
-		"a clone that isn't bound yet": {func(s *drtest.Site) { s.Add(drtest.ClaimNamed("new")) }, fromSnapshot, status.NewClone},
+		"a clone that isn't bound yet": {
+			func(s *drtest.Site) { s.Add(drtest.ClaimNamed("new")) }, fromSnapshot, status.NewClone,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

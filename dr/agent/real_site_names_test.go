@@ -22,8 +22,8 @@ func useDocumentedKeys(a *drtest.Agents) {
 		_, err := agent.Site.Run(a.T.Context(), nil, "ceph", "auth", "get-or-create", "client."+v1alpha1.AgentName,
 			"mon", "profile rbd", "osd", "profile rbd pool=pool", "mgr", "profile rbd pool=pool")
 		require.NoError(a.T, err)
-		_, err = agent.PeerSite.Run(a.T.Context(), nil, "ceph", "auth", "get-or-create", "client."+v1alpha1.AgentReaderName,
-			"mon", reader["mon"], "osd", reader["osd"])
+		_, err = agent.PeerSite.Run(a.T.Context(), nil, "ceph", "auth", "get-or-create",
+			"client."+v1alpha1.AgentReaderName, "mon", reader["mon"], "osd", reader["osd"])
 		require.NoError(a.T, err)
 		agent.Local = agent.Site.LoginAs(v1alpha1.AgentName, agent.Site)
 		agent.Peer = agent.Site.LoginAs(v1alpha1.AgentReaderName, agent.PeerSite, rbd.RemoteVariable+"=1")

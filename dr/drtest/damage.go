@@ -31,7 +31,8 @@ func DamageCopy(w *World) Content {
 	ctx := w.T.Context()
 	w.WithVolumes("a").Command().Must(ProtectEvery("1d"))
 	// Every object changes, so it doesn't matter which one is skipped.
-	require.NoError(w.T, w.East.WriteObjects(ctx, ImageOf("a"), slices.Repeat([]*string{new("second")}, ObjectCount), false))
+	require.NoError(w.T,
+		w.East.WriteObjects(ctx, ImageOf("a"), slices.Repeat([]*string{new("second")}, ObjectCount), false))
 	require.NoError(w.T, w.Link.Slow(ctx))
 	taken := w.East.Snapshot("a")
 	w.Await("the copy has begun", func() bool { return w.West.Image("a").IsHalfCopied() })

@@ -1,9 +1,10 @@
 // Package drtest provides the world in which the operations of dr and the volume agent are tested: two sites, each with
 // a fake Kubernetes client and a Ceph cluster, whose images a test can write and read. Only tests import it.
 //
-// WithModel gives a test a model of Ceph in virtual time. WithEachCeph also runs the test against two real Ceph
-// clusters in `make e2e-volumes`, which keeps the model true to Ceph. A Command runs an Action, such as ToWest, as an
-// admin would, and can be killed after any of its writes:
+// WithModel gives a test a model of Ceph in virtual time. WithEachCeph does too, but `make e2e-volumes` runs such a
+// test against two real Ceph clusters, which keeps the model true to Ceph.
+//
+// A Command runs an Action, such as ToWest, as an admin would, and can be killed after any of its writes:
 //
 //	drtest.WithEachCeph(t, func(t *testing.T, w *drtest.World) {
 //		want := w.WithProtected("a").East.Write("a", "second")

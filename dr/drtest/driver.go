@@ -24,7 +24,8 @@ const ImageFeatures = "layering,exclusive-lock,object-map,fast-diff,deep-flatten
 //go:embed testdata/persistentvolume.yaml
 var provisionedVolume string
 
-// ImageOf returns the name that ceph-csi would choose for the image of a volume. The tests know each volume by a short name.
+// ImageOf returns the name that ceph-csi would choose for the image of a volume. The tests know each volume by a short
+// name.
 func ImageOf(name string) string { return "csi-vol-" + UuidOf(name) }
 
 // ClaimUIDOf returns the UID of the PVC for which a volume was provisioned.

@@ -16,7 +16,7 @@ type Group struct {
 	*Agents
 
 	Names []string
-	// Primary and standby are east's and west's agent, until a test swaps them.
+	// Primary and Standby are east's and west's agent, until a test swaps them.
 	Primary, Standby *Agent
 	// Day counts the sets that have been due.
 	Day int64

@@ -106,8 +106,8 @@ func (s *Site) ProvisionCephFS(claim string) {
 	s.EditVolume(name, func(pv *corev1.PersistentVolume) { pv.Spec.CSI.Driver = s.Name + ".cephfs.csi.ceph.com" })
 }
 
-// PvOf returns the argument that names a volume by its PersistentVolume.
-func PvOf(name string) string { return pvc.VolumePrefix + VolumeNamed(name).Name }
+// PVOf returns the argument that names a volume by its PersistentVolume.
+func PVOf(name string) string { return pvc.VolumePrefix + VolumeNamed(name).Name }
 
 // EditClass replaces the StorageClass, because most of its fields are immutable.
 func (s *Site) EditClass(change func(*storagev1.StorageClass)) {

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"testing"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -60,7 +59,7 @@ type ModelSite struct {
 	Access *rbd.PeerAccess
 	// Transport has no daemons by default, so nothing is sent in clear text.
 	Transport rbd.Transport
-	// Versions are those of the daemons and, last, that of the script's container. missing is what that lacks.
+	// Versions are those of the daemons and, last, that of the script's container. Missing is what that lacks.
 	Versions, Missing []string
 	// ClockAhead is how far the clock of the site is ahead.
 	ClockAhead time.Duration
@@ -114,14 +113,13 @@ type ModelImage struct {
 // ModelTick is the time between two steps of the model's rbd-mirror.
 const ModelTick = 500 * time.Millisecond
 
-// StartModel returns two mirrored clusters, whose daemons run until the test ends.
-func StartModel(t *testing.T, isFixed bool) *Model {
-	t.Helper()
-	m := &Model{IsFixed: isFixed}
+// newModel returns two mirrored clusters, whose daemons run until the context ends.
+func newModel(ctx context.Context) *Model {
+	m := &Model{}
 	m.East, m.West = m.NewSite("east"), m.NewSite("west")
 	m.East.Peer, m.West.Peer = m.West, m.East
 	go func() {
-		for t.Context().Err() == nil {
+		for ctx.Err() == nil {
 			m.mu.Lock()
 			for _, s := range []*ModelSite{m.East, m.West} {
 				for _, name := range slices.Sorted(maps.Keys(s.Peer.Images)) {
@@ -132,7 +130,7 @@ func StartModel(t *testing.T, isFixed bool) *Model {
 			}
 			m.mu.Unlock()
 			select {
-			case <-t.Context().Done():
+			case <-ctx.Done():
 			case <-time.After(ModelTick):
 			}
 		}

@@ -8,10 +8,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/stretchr/testify/require"
 
@@ -21,21 +19,6 @@ import (
 
 //go:embed testdata/client.py
 var clientScript string
-
-// `make e2e-volumes` sets this variable to releases of Ceph, such as "18 20".
-func init() {
-	for release := range strings.FieldsSeq(os.Getenv("ROOK_CLUSTERSET_CEPH")) {
-		RealReleases["Ceph "+release] = func(t testing.TB) (east, west Ceph, between Link) {
-			t.Helper()
-			pair, err := plainceph.Start(t.Context(), release)
-			require.NoError(t, err)
-			t.Cleanup(pair.Stop)
-			east = RealCeph{pair.East, rbd.NewSession(pair.East.Stream)}
-			west = RealCeph{pair.West, rbd.NewSession(pair.West.Stream)}
-			return east, west, pair
-		}
-	}
-}
 
 // RealCeph is a cluster of package plainceph.
 type RealCeph struct {
@@ -85,30 +68,6 @@ func (s *Site) LoginAs(user string, of *Site, env ...string) rbd.Caller {
 	}).Call
 }
 
-// CloningRelease returns the release for a test that needs Ceph 19 or later, and only has to run once.
-func CloningRelease() string {
-	if RealReleases["Ceph image"] != nil {
-		return "image"
-	}
-	return "20"
-}
-
-// RequireRelease skips a test unless ROOK_CLUSTERSET_CEPH has this release of Ceph.
-func RequireRelease(t testing.TB, release string) {
-	t.Helper()
-	if RealReleases["Ceph "+release] == nil {
-		t.Skipf("it needs real Ceph %s: run make e2e-volumes", release)
-	}
-}
-
-// StartRelease returns a world with this release of real Ceph, or skips the test if that release wasn't asked for.
-func StartRelease(t testing.TB, release string) *World {
-	t.Helper()
-	RequireRelease(t, release)
-	east, west, between := RealReleases["Ceph "+release](t)
-	return NewWorld(t, east, west, between)
-}
-
 // Exec runs a command in the toolbox, which has to succeed, and returns its output.
 func (s *Site) Exec(format string, args ...any) []byte {
 	s.T.Helper()
@@ -131,15 +90,4 @@ func (s *Site) StoredBytes() int64 {
 	}
 	require.NoError(s.T, json.Unmarshal(s.Exec("ceph osd pool get-quota pool --format=json"), &quota))
 	return quota.Stored
-}
-
-// StartBlueStore returns a world with real Ceph whose OSDs know where an object has holes.
-func StartBlueStore(t testing.TB, release string) *World {
-	t.Helper()
-	pair, err := plainceph.StartWithBlueStore(t.Context(), release)
-	require.NoError(t, err)
-	t.Cleanup(pair.Stop)
-	east := RealCeph{pair.East, rbd.NewSession(pair.East.Stream)}
-	west := RealCeph{pair.West, rbd.NewSession(pair.West.Stream)}
-	return NewWorld(t, east, west, pair)
 }

@@ -25,7 +25,6 @@ const SpaceTestSize = 8 << 20
 // bytes, and the flags are those of rbd create.
 func WithSmallPool(t *testing.T, quota int, flags ...string) *History {
 	t.Helper()
-	RequireRelease(t, CloningRelease())
 	w := StartBlueStore(t, CloningRelease())
 	// The test often waits for the statistics.
 	w.West.Exec("ceph config set mgr mgr_tick_period 1")
@@ -33,8 +32,11 @@ func WithSmallPool(t *testing.T, quota int, flags ...string) *History {
 	w.East.ImageFlags = flags
 	w.East.Provision("a", "a", fmt.Sprintf("--size=%dK", SpaceTestSize>>10),
 		fmt.Sprintf("--object-size=%dK", SpaceTestSize/ObjectCount>>10))
-	require.NoError(t, w.East.WriteObjects(t.Context(), ImageOf("a"), slices.Repeat([]*string{new("first")}, ObjectCount),
-		false))
+	require.NoError(
+		t,
+		w.East.WriteObjects(t.Context(), ImageOf("a"), slices.Repeat([]*string{new("first")}, ObjectCount),
+			false),
+	)
 	w.West.SetQuota(quota)
 	h := w.KeepPoints(EveryPoint, "a")
 	h.West.TrimSnapshots()

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -47,7 +47,8 @@ type Ceph interface {
 	// Call is the script of package rbd.
 	Call(ctx context.Context, request rbd.Request) (json.RawMessage, error)
 	ReadObjects(ctx context.Context, image string) (Content, error)
-	// WriteObjects changes the objects whose entry isn't nil. A late write ignores that the image is demoted, like the kernel.
+	// WriteObjects changes the objects whose entry isn't nil. A late write ignores that the image is demoted, like the
+	// kernel.
 	WriteObjects(ctx context.Context, image string, changes []*string, isLate bool) error
 	RestartMirror(ctx context.Context) error
 	StopMirror(ctx context.Context) error
@@ -61,11 +62,13 @@ type Link interface {
 	Repair(ctx context.Context) error
 }
 
-// RealReleases starts each release of real Ceph that ROOK_CLUSTERSET_CEPH names, by the name of its subtests.
-var RealReleases = map[string]func(testing.TB) (east, west Ceph, between Link){}
+// Releases are the releases of real Ceph that `make e2e-volumes` asks for, in the format of plainceph.Start. If there
+// are any, the tests that use the model are skipped.
+var Releases = strings.Fields(os.Getenv("ROOK_CLUSTERSET_CEPH"))
 
 // World has two sites. Their Kubernetes is a fake client.
 type World struct {
+	// T is the test. With real Ceph, its context also ends as soon as the test has failed or a daemon has died.
 	T          testing.TB
 	East, West *Site
 	Link       Link
@@ -96,43 +99,62 @@ type Site struct {
 // WithModel runs a test in virtual time.
 func WithModel(t *testing.T, test func(*testing.T, *World)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		m := StartModel(t, false)
-		w := NewWorld(t, m.East, m.West, m)
-		w.Model = m
-		test(t, w)
-	})
+	// A skip inside of the bubble wouldn't end the test outside of it.
+	skipModelIfCephIsReal(t)
+	synctest.Test(t, func(t *testing.T) { test(t, StartModel(t)) })
 }
 
-// WithEachCeph runs a test with the model, and in `make e2e-volumes` also with real Ceph.
+// StartModel returns a world with the model of Ceph. Outside of WithModel, the model runs in real time.
+func StartModel(t *testing.T) *World {
+	t.Helper()
+	skipModelIfCephIsReal(t)
+	m := newModel(t.Context())
+	w := newWorld(t, m.East, m.West, m)
+	w.Model = m
+	return w
+}
+
+func skipModelIfCephIsReal(t *testing.T) {
+	t.Helper()
+	if len(Releases) > 0 {
+		t.Skip("it uses the model, and ROOK_CLUSTERSET_CEPH asks for real Ceph")
+	}
+}
+
+// WithEachCeph runs a test with the model, or in `make e2e-volumes` with real Ceph.
 func WithEachCeph(t *testing.T, test func(*testing.T, *World)) {
 	t.Helper()
-	t.Run("model", func(t *testing.T) { WithModel(t, test) })
-	if len(RealReleases) == 0 {
-		t.Run("Ceph", func(t *testing.T) { WithRealCeph(t, test) })
+	if len(Releases) > 0 {
+		WithRealCeph(t, test)
 		return
 	}
-	WithRealCeph(t, test)
+	t.Run("model", func(t *testing.T) { WithModel(t, test) })
+	t.Run("Ceph", func(t *testing.T) { WithRealCeph(t, test) })
 }
 
 // WithRealCeph runs a test with each real release of Ceph in `make e2e-volumes`, and skips it otherwise.
 func WithRealCeph(t *testing.T, test func(*testing.T, *World)) {
 	t.Helper()
-	if len(RealReleases) == 0 {
+	ForEachRelease(t, func(t *testing.T, release string) { test(t, StartRelease(t, release)) })
+}
+
+// ForEachRelease runs a subtest for each of the Releases, and skips the test if there are none.
+func ForEachRelease(t *testing.T, test func(t *testing.T, release string)) {
+	t.Helper()
+	if len(Releases) == 0 {
 		t.Skip("it needs real Ceph: run make e2e-volumes")
 	}
-	for _, name := range slices.Sorted(maps.Keys(RealReleases)) {
-		t.Run(name, func(t *testing.T) {
+	for _, release := range Releases {
+		t.Run("Ceph "+release, func(t *testing.T) {
 			// Each test has clusters of its own, and mostly waits for them.
 			t.Parallel()
-			east, west, between := RealReleases[name](t)
-			test(t, NewWorld(t, east, west, between))
+			test(t, release)
 		})
 	}
 }
 
-// NewWorld returns two connected sites without volumes.
-func NewWorld(t testing.TB, east, west Ceph, between Link) *World {
+// newWorld returns two connected sites without volumes.
+func newWorld(t testing.TB, east, west Ceph, between Link) *World {
 	t.Helper()
 	return &World{T: t, East: newSite(t, "east", 1, east), West: newSite(t, "west", 2, west), Link: between}
 }
@@ -271,11 +293,23 @@ func (s *Site) IsMountable(name string) bool {
 	return i.IsPrimary() && !slices.Contains(i.Features, "non-primary")
 }
 
-// Await waits until the condition holds.
+// Await waits until the condition holds. It gives up as soon as the test has failed elsewhere, for example in another
+// goroutine or because a Ceph daemon has died.
 func (w *World) Await(what string, isDone func() bool) {
 	w.T.Helper()
+	w.AwaitFrom(nil, what, isDone)
+}
+
+// AwaitFrom is Await for a condition that a command in the background brings about. It also gives up once the command
+// has sent its result to the channel, which needs a buffer.
+func (w *World) AwaitFrom(command <-chan error, what string, isDone func() bool) {
+	w.T.Helper()
 	for deadline := time.Now().Add(HangTimeout); !isDone(); time.Sleep(time.Second) {
+		require.False(w.T, w.T.Failed(), "the test has failed during the wait until %s", what)
 		require.False(w.T, time.Now().After(deadline), "wait until %s", what)
+		if len(command) > 0 && !isDone() {
+			require.Fail(w.T, "the command has ended during the wait until "+what, "its error: %v", <-command)
+		}
 	}
 }
 

@@ -79,8 +79,12 @@ func TestOutdatedClusterIsRecognized(t *testing.T) {
 		},
 		"only west's API server answers": func(*drtest.World) {},
 		"west's record is gone":          func(w *drtest.World) { w.West.EditVolume("a", withoutFailoverRecord) },
-		"somebody has demoted east":      func(w *drtest.World) { w.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a")) },
-		"somebody has demoted west":      func(w *drtest.World) { w.West.RBD("mirror image demote pool/%s", drtest.ImageOf("a")) },
+		"somebody has demoted east": func(w *drtest.World) {
+			w.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a"))
+		},
+		"somebody has demoted west": func(w *drtest.World) {
+			w.West.RBD("mirror image demote pool/%s", drtest.ImageOf("a"))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -96,7 +100,8 @@ func TestOutdatedClusterIsRecognized(t *testing.T) {
 				_ = c.RequireDoubt(drtest.ForceEast, volume.OutdatedDoubt, "a")
 				require.Error(t, drtest.ToEast(w.Command().Impatient()))
 
-				require.Contains(t, w.Command().Accepting(volume.OutdatedDoubt).Must(drtest.ForceEast), "the newer data")
+				require.Contains(t, w.Command().Accepting(volume.OutdatedDoubt).Must(drtest.ForceEast),
+					"the newer data")
 				w.East.RequireUsable("a", old)
 			})
 		})

@@ -18,7 +18,13 @@ import (
 
 // interruptAt returns the site as a command sees it if the user presses Ctrl-C while a request is on its way. Like the
 // toolbox, it runs the request all the same, after a delay, and the caller waits for up to a minute.
-func interruptAt(s *drtest.Site, c *drtest.Command, write string, delay time.Duration, interrupt func()) volume.Cluster {
+func interruptAt(
+	s *drtest.Site,
+	c *drtest.Command,
+	write string,
+	delay time.Duration,
+	interrupt func(),
+) volume.Cluster {
 	cluster := s.Cluster(c)
 	call := cluster.RBD("rook-" + s.Name)
 	late := func(ctx context.Context, request rbd.Request) (json.RawMessage, error) {

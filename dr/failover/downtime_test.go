@@ -123,7 +123,8 @@ func TestFailoverWithoutAPreparationSaysWhatMissingObjectMapsCost(t *testing.T) 
 		w.East.ImageFlags = drtest.OnlyLayering
 		c := w.WithThin("a").Command()
 		c.DryRun, c.Before = true, takeTenMillisecondsPerObject
-		require.Regexp(t, `(?s)lacks the object-map feature.*Checking 8192 objects adds about 2m44s`, c.Must(drtest.ToWest))
+		require.Regexp(t, `(?s)lacks the object-map feature.*Checking 8192 objects adds about 2m44s`,
+			c.Must(drtest.ToWest))
 	})
 }
 

@@ -73,7 +73,9 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 		want := w.WithProtected("logs", "data").East.Read("logs")
 		w.West.DeleteClaim("logs")
 		w.West.Provision("logs", "new-and-empty")
-		advice := "logs: a new PVC in west shadows the mirrored volume, PersistentVolume " + drtest.VolumeNamed("logs").Name
+		advice := "logs: a new PVC in west shadows the mirrored volume, PersistentVolume " + drtest.VolumeNamed(
+			"logs",
+		).Name
 
 		planned := w.Command()
 		require.ErrorContains(t, drtest.ToWest(planned), advice)
@@ -81,7 +83,8 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 		w.Disaster()
 		require.ErrorContains(t, drtest.ForceWest(w.Command()), advice)
 		require.True(t, w.West.IsMountable("logs"), "only a promotion keeps the next peer from deleting it")
-		require.Equal(t, drtest.VolumeNamed("new-and-empty").Name, drtest.Get(w.West, drtest.ClaimNamed("logs")).Spec.VolumeName)
+		require.Equal(t, drtest.VolumeNamed("new-and-empty").Name,
+			drtest.Get(w.West, drtest.ClaimNamed("logs")).Spec.VolumeName)
 
 		w.West.Remove(drtest.ClaimNamed("logs"))
 		w.Command().Must(drtest.ForceWest)

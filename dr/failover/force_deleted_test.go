@@ -68,7 +68,8 @@ func TestDeletedVolumeComesBackAndCanBeProtectedAgain(t *testing.T) {
 		stored, err := w.West.Pool().Metadata(t.Context(), rbd.MirroredImage{Name: drtest.ImageOf("a")},
 			v1alpha1.VolumeMetadataKey)
 		require.NoError(t, err)
-		require.Contains(t, stored[v1alpha1.VolumeMetadataKey], drtest.VolumeNamed("a").Name, "the next failover needs it")
+		require.Contains(t, stored[v1alpha1.VolumeMetadataKey], drtest.VolumeNamed("a").Name,
+			"the next failover needs it")
 		w.Command().Must(bringBack)
 		require.Empty(t, w.West.DiscardedPointsOf("a"), "after the same command again")
 
@@ -111,7 +112,8 @@ func TestUndeletionEndsCorrectlyAfterAKillAtEachWrite(t *testing.T) {
 			w.Command(name).Must(bringBack)
 			w.West.RequireUsable(name, want)
 			require.Empty(t, w.West.DiscardedPointsOf(name))
-			require.NotContains(t, drtest.Encode(drtest.Get(w.West, drtest.VolumeNamed(name)).Annotations), "undeleting")
+			require.NotContains(t, drtest.Encode(drtest.Get(w.West, drtest.VolumeNamed(name)).Annotations),
+				"undeleting")
 		})
 		images, err := w.West.Pool().ImageIDs(t.Context())
 		require.NoError(t, err)
@@ -137,7 +139,7 @@ func TestUndeletionEndsCorrectlyAfterAKillOfTheToolbox(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		lose drtest.Deletion
-		// halves have the first part of the request to undelete, for a volume of that name.
+		// halves have the beginning of the request to undelete, for a volume of that name.
 		halves map[string]func(w *drtest.World, image, id string)
 	}{
 		"from the trash": {drtest.DeleteAtRest, map[string]func(*drtest.World, string, string){

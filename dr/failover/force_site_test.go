@@ -83,9 +83,11 @@ func TestForceOnlyRestartsTheMirrorDaemonIfThatIsInTheWay(t *testing.T) {
 		// restartsAfter is negative if the daemon must keep running.
 		restartsAfter time.Duration
 	}{
-		"the link is cut":                       {func(w *drtest.World, _ *drtest.Command) { w.Disaster() }, 0},
-		"the link is cut, but east still works": {func(w *drtest.World, _ *drtest.Command) { _ = w.Link.Cut(w.T.Context()) }, 0},
-		"only east's API server is down":        {func(w *drtest.World, _ *drtest.Command) { w.East.IsDown.Store(true) }, -1},
+		"the link is cut": {func(w *drtest.World, _ *drtest.Command) { w.Disaster() }, 0},
+		"the link is cut, but east still works": {
+			func(w *drtest.World, _ *drtest.Command) { _ = w.Link.Cut(w.T.Context()) }, 0,
+		},
+		"only east's API server is down": {func(w *drtest.World, _ *drtest.Command) { w.East.IsDown.Store(true) }, -1},
 		"the link works, and the promotions take long altogether": {
 			func(_ *drtest.World, c *drtest.Command) { slowDown(c, "promote_by_force", 15*time.Second) }, -1,
 		},
@@ -255,7 +257,8 @@ func TestWarningThatWasOnlyCountedComesBeforeTheVolumeIsReady(t *testing.T) {
 				Result: volume.Different, Time: time.Now(),
 				Images: [2]string{w.East.Image(name).ID, w.West.Image(name).ID},
 			}
-			require.NoError(t, records.Verifications.Put(t.Context(), w.West.SideOf(name), drtest.ImageOf(name), record))
+			require.NoError(t,
+				records.Verifications.Put(t.Context(), w.West.SideOf(name), drtest.ImageOf(name), record))
 		}
 		w.Disaster()
 		require.Regexp(t, `(?s)team01/v015: warning: when the copy was verified.*Namespace team01 is ready`,

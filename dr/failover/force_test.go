@@ -95,7 +95,9 @@ func TestForceNoticesThatAUserSnapshotHasArrivedDuringItsQuestion(t *testing.T) 
 		w.East.Write("a", "second")
 		w.Mirror(w.East, w.West, "a")
 		// The transfer takes a while to reach these objects.
-		changes := append(make([]*string, drtest.ObjectCount/2), slices.Repeat([]*string{new("lost")}, drtest.ObjectCount/2)...)
+		changes := append(
+			make([]*string, drtest.ObjectCount/2),
+			slices.Repeat([]*string{new("lost")}, drtest.ObjectCount/2)...)
 		require.NoError(t, w.East.WriteObjects(t.Context(), drtest.ImageOf("a"), changes, false))
 		w.East.RBD("snap create pool/%s@backup", drtest.ImageOf("a"))
 		require.NoError(t, w.Link.Slow(t.Context()))
@@ -116,7 +118,8 @@ func TestForceWarnsOfATransferThatHasGoneOnAfterAKill(t *testing.T) {
 		drtest.HalfCopy(w.WithProtected("a"))
 		w.KillAfter("west: blocklist", drtest.ForceWest)
 		require.NoError(t, w.Link.Repair(t.Context()))
-		require.Contains(t, w.Command().Must(drtest.ForceWest), "a: warning: rbd-mirror has been restarted in the middle")
+		require.Contains(t, w.Command().Must(drtest.ForceWest),
+			"a: warning: rbd-mirror has been restarted in the middle")
 	})
 }
 
@@ -175,7 +178,8 @@ func TestForceRefusesTheVersionThatAResyncDiscards(t *testing.T) {
 				c.LastWrite = lastWrite
 				require.ErrorIs(t, drtest.DiscardEast(c), drtest.ErrKilled)
 				w.West.IsDown.Store(true)
-				require.ErrorContains(t, drtest.ForceEast(w.Command()), "the version that volume resync was about to discard")
+				require.ErrorContains(t, drtest.ForceEast(w.Command()),
+					"the version that volume resync was about to discard")
 				require.False(t, w.East.IsMountable("a"))
 			})
 		})

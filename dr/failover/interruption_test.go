@@ -110,7 +110,9 @@ func TestForceDoesNotRevealAnImageWhoseSavedDataIsGone(t *testing.T) {
 }
 
 func TestEastReturnsAfterAnInterruptedForce(t *testing.T) {
-	for name, next := range map[string]drtest.Action{"force again": drtest.ForceWest, "planned failover": drtest.ToWest} {
+	for name, next := range map[string]drtest.Action{
+		"force again": drtest.ForceWest, "planned failover": drtest.ToWest,
+	} {
 		for _, last := range []string{"save its data", "keep pods from mounting"} {
 			t.Run(name+" after "+last, func(t *testing.T) {
 				drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -137,7 +139,9 @@ func TestResyncAddsTheScheduleThatAnInterruptedForceDidNot(t *testing.T) {
 }
 
 func TestOtherCommandsLeaveAnUnrestoredImageAlone(t *testing.T) {
-	for name, next := range map[string]drtest.Action{"resync": drtest.DiscardEast, "failover": drtest.ToEast, "protect": drtest.RunProtect} {
+	for name, next := range map[string]drtest.Action{
+		"resync": drtest.DiscardEast, "failover": drtest.ToEast, "protect": drtest.RunProtect,
+	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				drtest.HalfCopy(w.WithProtected("a"))

@@ -115,7 +115,9 @@ func TestLocksOfAKilledCommandExpireTogether(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				c := w.WithProtected("a").Command()
-				entry := drtest.Encode(map[string]any{"images": []string{"pool/" + drtest.ImageOf("a")}, "isBrief": isBrief})
+				entry := drtest.Encode(
+					map[string]any{"images": []string{"pool/" + drtest.ImageOf("a")}, "isBrief": isBrief},
+				)
 				for _, s := range []*drtest.Site{w.East, w.West} {
 					table := &corev1.ConfigMap{Data: map[string]string{"killed": entry}}
 					table.Namespace, table.Name = "rook-"+s.Name, v1alpha1.VolumeLocksName

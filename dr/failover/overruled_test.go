@@ -70,7 +70,9 @@ func TestAdminCanKeepTheLateWritesAfterAForcedFailover(t *testing.T) {
 }
 
 func TestForceThatNeverPromotedLeavesNoSplitBrain(t *testing.T) {
-	for name, next := range map[string][]drtest.Action{"go on": {drtest.ToWest, drtest.ToEast}, "go back": {drtest.ToEast, drtest.ToWest, drtest.ToEast}} {
+	for name, next := range map[string][]drtest.Action{
+		"go on": {drtest.ToWest, drtest.ToEast}, "go back": {drtest.ToEast, drtest.ToWest, drtest.ToEast},
+	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				want := w.WithProtected("a").East.Read("a")

@@ -67,13 +67,19 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			drtest.RunProtect, "--flatten",
 		},
 		"another image in the peer": {
-			[]step{inModel(func(m *drtest.Model) { m.West.Create(drtest.ImageOf("b"), 1) })}, drtest.RunProtect, "other data",
+			[]step{inModel(func(m *drtest.Model) { m.West.Create(drtest.ImageOf("b"), 1) })},
+			drtest.RunProtect,
+			"other data",
 		},
 		"a cluster that only receives": {
-			[]step{inModel(func(m *drtest.Model) { m.East.Direction = rbd.OnlyReceives })}, drtest.RunProtect, "connect",
+			[]step{inModel(func(m *drtest.Model) { m.East.Direction = rbd.OnlyReceives })},
+			drtest.RunProtect,
+			"connect",
 		},
 		"pools with other peers": {
-			[]step{inModel(func(m *drtest.Model) { m.East.Peer, m.West.Peer = m.NewSite("north"), m.NewSite("south") })},
+			[]step{
+				inModel(func(m *drtest.Model) { m.East.Peer, m.West.Peer = m.NewSite("north"), m.NewSite("south") }),
+			},
 			drtest.RunProtect, "a cluster other than west",
 		},
 		"resync with two contexts of one cluster": {
@@ -92,37 +98,48 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			[]step{protected, inModel(func(m *drtest.Model) { m.East.Images[drtest.ImageOf("b")].HasClient = true })},
 			drtest.ToWest, "client.77",
 		},
-		"protect in the wrong direction": {[]step{protected, run(drtest.ToWest)}, drtest.RunProtect, "list that cluster first"},
-		"a split-brain":                  {[]step{protected, forced}, drtest.ToEast, "volume resync"},
-		"one-way without a yes":          {[]step{protected, oneWay}, drtest.ToWest, "declined"},
-		"resync against the mirror":      {[]step{protected, forced, oneWay}, drtest.DiscardEast, "connect"},
-		"force without a yes":            {[]step{protected}, drtest.ForceWest, "declined"},
-		"resync without a yes":           {[]step{protected, forced}, drtest.DiscardEast, "declined"},
-		"resync of a volume in use":      {[]step{protected, forced, pod}, drtest.DiscardEast, "pod app"},
-		"resync of the only primary":     {[]step{protected}, drtest.DiscardEast, "not primary in west"},
+		"protect in the wrong direction": {
+			[]step{protected, run(drtest.ToWest)}, drtest.RunProtect, "list that cluster first",
+		},
+		"a split-brain":              {[]step{protected, forced}, drtest.ToEast, "volume resync"},
+		"one-way without a yes":      {[]step{protected, oneWay}, drtest.ToWest, "declined"},
+		"resync against the mirror":  {[]step{protected, forced, oneWay}, drtest.DiscardEast, "connect"},
+		"force without a yes":        {[]step{protected}, drtest.ForceWest, "declined"},
+		"resync without a yes":       {[]step{protected, forced}, drtest.DiscardEast, "declined"},
+		"resync of a volume in use":  {[]step{protected, forced, pod}, drtest.DiscardEast, "pod app"},
+		"resync of the only primary": {[]step{protected}, drtest.DiscardEast, "not primary in west"},
 		"resync without a delete delay": {
 			[]step{protected, forced, inModel(func(m *drtest.Model) { m.East.Delay.Seconds = 0 })},
 			drtest.DiscardEast, "--permanently",
 		},
 		"resync with room for only one new copy": {
-			[]step{protected, forced, inModel(func(m *drtest.Model) { m.East.Available = 3 * drtest.ObjectCount * drtest.ObjectSize / 2 })},
+			[]step{
+				protected, forced,
+				inModel(func(m *drtest.Model) { m.East.Available = 3 * drtest.ObjectCount * drtest.ObjectSize / 2 }),
+			},
 			drtest.DiscardEast, "the new copies need about 2Mi",
 		},
 		"resync while that of another volume hasn't finished": {
-			[]step{protected, forced, inModel(func(m *drtest.Model) { m.East.Available = 1 << 30 }), func(w *drtest.World) {
-				require.NoError(w.T, w.Link.Cut(w.T.Context()))
-				c := w.Command("a")
-				c.Timeout = 0
-				require.ErrorContains(w.T, drtest.DiscardEast(c), "hasn't confirmed")
-			}},
-			func(c *drtest.Command) error { c.Names = []string{"b"}; return drtest.DiscardEast(c) }, "unfinished resyncs",
+			[]step{
+				protected, forced, inModel(func(m *drtest.Model) { m.East.Available = 1 << 30 }),
+				func(w *drtest.World) {
+					require.NoError(w.T, w.Link.Cut(w.T.Context()))
+					c := w.Command("a")
+					c.Timeout = 0
+					require.ErrorContains(w.T, drtest.DiscardEast(c), "hasn't confirmed")
+				},
+			},
+			func(c *drtest.Command) error { c.Names = []string{"b"}; return drtest.DiscardEast(c) },
+			"unfinished resyncs",
 		},
 		"a PersistentVolume that is being deleted": {[]step{protected, func(w *drtest.World) {
 			w.West.EditVolume("b", func(pv *corev1.PersistentVolume) { pv.Finalizers = []string{"example.com/hold"} })
 			w.West.Remove(drtest.VolumeNamed("b"))
 		}}, drtest.ToWest, "is being deleted"},
 		"east is down": {
-			[]step{protected, func(w *drtest.World) { w.East.IsDown.Store(true) }}, drtest.ToWest, "If east is down, add --force",
+			[]step{protected, func(w *drtest.World) { w.East.IsDown.Store(true) }},
+			drtest.ToWest,
+			"If east is down, add --force",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -137,7 +154,8 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 					// Only protect goes on with the other volume.
 					require.True(t, w.East.Image("a").IsMirrored())
 					require.False(t, w.East.Image("b").IsMirrored())
-					require.Empty(t, drtest.Get(w.East, drtest.VolumeNamed("b")).Annotations[v1alpha1.SnapshotIntervalAnnotation])
+					require.Empty(t,
+						drtest.Get(w.East, drtest.VolumeNamed("b")).Annotations[v1alpha1.SnapshotIntervalAnnotation])
 					return
 				}
 				require.Zero(t, refused.Writes)

@@ -64,8 +64,10 @@ func TestFailoverOnlyReadsWhatHasChangedSinceItsPreparation(t *testing.T) {
 			drtest.RequireData(t, w.East.Read("a"), w.West.Read("a"), "the repair comes before the stop")
 			// Each of these changes another object, and only the first one reaches the copy by itself.
 			w.WriteDelayed("a", "delayed")
-			require.NoError(t, w.East.WriteObjects(t.Context(), drtest.ImageOf("a"), append(make([]*string, 20), new("new")), false))
-			require.NoError(t, w.West.WriteObjects(t.Context(), drtest.ImageOf("a"), append(make([]*string, 30), new("bad")), true))
+			require.NoError(t,
+				w.East.WriteObjects(t.Context(), drtest.ImageOf("a"), append(make([]*string, 20), new("new")), false))
+			require.NoError(t,
+				w.West.WriteObjects(t.Context(), drtest.ImageOf("a"), append(make([]*string, 30), new("bad")), true))
 			want = w.East.Read("a")
 			// helm uninstall also deletes the PVC.
 			w.East.Remove(pod)
@@ -93,9 +95,12 @@ func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
 		prepare func(*drtest.World)
 		want    string
 	}{
-		"the link is down": {func(w *drtest.World) { require.NoError(w.T, w.Link.Cut(w.T.Context())) }, "hasn't confirmed"},
+		"the link is down": {
+			func(w *drtest.World) { require.NoError(w.T, w.Link.Cut(w.T.Context())) }, "hasn't confirmed",
+		},
 		"west has another PVC": {
-			func(w *drtest.World) { w.West.DeleteClaim("a"); w.West.Provision("a", "other") }, "shadows the mirrored volume",
+			func(w *drtest.World) { w.West.DeleteClaim("a"); w.West.Provision("a", "other") },
+			"shadows the mirrored volume",
 		},
 		"the zeros wouldn't fit": {func(w *drtest.World) {
 			w.Trim("a")
@@ -108,7 +113,9 @@ func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
 			w.East.Label("a", "new", "label")
 			denyWrites(w.West, "*v1.PersistentVolumeClaim")
 		}, "would not accept a write"},
-		"west doesn't let the user take the lock": {func(w *drtest.World) { denyWrites(w.West, "*v1.ConfigMap") }, "denied"},
+		"west doesn't let the user take the lock": {
+			func(w *drtest.World) { denyWrites(w.West, "*v1.ConfigMap") }, "denied",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -133,7 +140,8 @@ func TestFailoverAfterThePreparation(t *testing.T) {
   spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: a}}]}}`)
 		}, want: "pod other in east still uses it"},
 		"somebody forces a failover": {
-			meanwhile: func(w *drtest.World) { w.Command().Accepting(volume.InUseDoubt).Must(drtest.ForceWest) }, want: "split-brain",
+			meanwhile: func(w *drtest.World) { w.Command().Accepting(volume.InUseDoubt).Must(drtest.ForceWest) },
+			want:      "split-brain",
 		},
 		"a new PVC would stay behind": {meanwhile: func(w *drtest.World) { w.WithVolumes("new") }, questions: 1},
 		"the copy is replaced by a damaged one": {meanwhile: func(w *drtest.World) {

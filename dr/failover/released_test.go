@@ -87,14 +87,15 @@ func TestFailoverOfAReleasedVolume(t *testing.T) {
 		"just now, but left":      {ago(time.Minute), choose(failover.LeaveReleased), drtest.ToWest, "stays"},
 		"long ago, but asked for": {ago(48 * time.Hour), choose(failover.MoveReleased), drtest.ToWest, "moves"},
 		"named by its PVC":        {ago(48 * time.Hour), naming("a", "old"), drtest.ToWest, "moves"},
-		"named by its PV":         {ago(48 * time.Hour), naming(drtest.PvOf("old")), drtest.ToWest, "moves"},
+		"named by its PV":         {ago(48 * time.Hour), naming(drtest.PVOf("old")), drtest.ToWest, "moves"},
 		"named, but left": {
-			ago(time.Minute), func(c *drtest.Command) { naming("a", "old")(c.WithReleased(failover.LeaveReleased)) }, drtest.ToWest,
-			"To move it, run the failover with -n shop " + drtest.PvOf("old"),
+			ago(time.Minute), func(c *drtest.Command) { naming("a", "old")(c.WithReleased(failover.LeaveReleased)) },
+			drtest.ToWest,
+			"To move it, run the failover with -n shop " + drtest.PVOf("old"),
 		},
 		"without its PV, with --yes": {unknown, nil, drtest.ToWest, "--released=leave"},
 		"without its PV, and wanted": {unknown, answer(true), drtest.ToWest, "moves"},
-		"without its PV, and named":  {unknown, naming(drtest.PvOf("old")), drtest.ToWest, "moves"},
+		"without its PV, and named":  {unknown, naming(drtest.PVOf("old")), drtest.ToWest, "moves"},
 		"without its PV, unwanted":   {unknown, answer(false), drtest.ToWest, "stays"},
 		"while the application is stopped": {
 			func(*drtest.World) {},
@@ -155,7 +156,8 @@ func TestStandbyPVCStaysWhileAPlannedFailoverMayFollow(t *testing.T) {
 		a.Settle()
 		w.Command().Must(drtest.RunProtect)
 		require.True(t, w.West.Has(drtest.ClaimNamed("a")))
-		require.Equal(t, drtest.VolumeNamed("successor").Name, drtest.Get(w.West, drtest.ClaimNamed("replaced")).Spec.VolumeName)
+		require.Equal(t, drtest.VolumeNamed("successor").Name,
+			drtest.Get(w.West, drtest.ClaimNamed("replaced")).Spec.VolumeName)
 
 		time.Sleep(time.Hour)
 		a.Settle()

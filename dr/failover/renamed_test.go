@@ -114,7 +114,9 @@ func TestRenameIsFinishedAfterAKillAtEachWrite(t *testing.T) {
 
 func TestCopyThatSomebodyElseHasMadeIsFound(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		w.WithProtected("a").WithVolumes("byhand", "plain").East.RBD("mirror image enable pool/%s", drtest.ImageOf("byhand"))
+		w.WithProtected("a").
+			WithVolumes("byhand", "plain").
+			East.RBD("mirror image enable pool/%s", drtest.ImageOf("byhand"))
 		w.Mirror(w.East, w.West, "byhand")
 		w.Command("a").Must(drtest.RunProtect)
 		w.Disaster()

@@ -20,7 +20,11 @@ type driverMetadata map[string]string
 
 var (
 	strict = driverMetadata{
-		drtest.ServiceAccountsKey: "db,backup", drtest.ReadIOPSKey: "1", drtest.WriteIOPSKey: "2", drtest.ReadBytesKey: "3", drtest.WriteBytesKey: "max",
+		drtest.ServiceAccountsKey: "db,backup",
+		drtest.ReadIOPSKey:        "1",
+		drtest.WriteIOPSKey:       "2",
+		drtest.ReadBytesKey:       "3",
+		drtest.WriteBytesKey:      "max",
 	}
 	relaxed      = driverMetadata{drtest.ServiceAccountsKey: "db,backup,web", drtest.WriteIOPSKey: "20"}
 	unrestricted = driverMetadata{}
@@ -230,8 +234,13 @@ func TestNoPodCanMountAVolumeWithoutItsRestrictionsAfterAKillAtAnyWrite(t *testi
 			withRestricted(w).DeleteOriginals("a")
 			return drtest.ForceWest
 		},
-		"undeleted by a copy":    func(w *drtest.World) drtest.Action { withDeletedOriginal(w); return drtest.ForceWest },
-		"undeleted from a point": func(w *drtest.World) drtest.Action { return drtest.ForceWestAsOf(withDeletedOriginal(w)) },
+		"undeleted by a copy": func(w *drtest.World) drtest.Action {
+			withDeletedOriginal(w)
+			return drtest.ForceWest
+		},
+		"undeleted from a point": func(w *drtest.World) drtest.Action {
+			return drtest.ForceWestAsOf(withDeletedOriginal(w))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for write, isKilled := 1, true; isKilled; write++ {
@@ -259,7 +268,9 @@ func TestRehearsalHasThePresentRestrictions(t *testing.T) {
 			restrict(w.WithProtected("a").East, strict)
 			return drtest.RunRehearse
 		},
-		"of a deleted volume": func(w *drtest.World) drtest.Action { return drtest.RehearseAsOf(withDeletedOriginal(w)) },
+		"of a deleted volume": func(w *drtest.World) drtest.Action {
+			return drtest.RehearseAsOf(withDeletedOriginal(w))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for write, isKilled := 1, true; isKilled; write++ {
@@ -304,7 +315,10 @@ func TestAgentOnlyWritesValidRestrictionsAndOnlyToTheCopy(t *testing.T) {
 		a.OfEast.VolumeWrites()
 		a.OfWest.VolumeWrites()
 		restrict(w.East, driverMetadata{
-			drtest.ServiceAccountsKey: "db,$(id)", drtest.ReadIOPSKey: "1;2", drtest.WriteIOPSKey: "7", ".rbd.csi.ceph.com/dek": "key",
+			drtest.ServiceAccountsKey: "db,$(id)",
+			drtest.ReadIOPSKey:        "1;2",
+			drtest.WriteIOPSKey:       "7",
+			".rbd.csi.ceph.com/dek":   "key",
 		})
 		for range 3 {
 			a.Round()

@@ -38,16 +38,18 @@ func TestEachVolumeHasAResult(t *testing.T) {
 			want: both("planned at schedule snapshots"),
 		},
 		"a resync of one split volume": {
-			prepare: func(c *drtest.Command) { c.World.Command("a").Must(drtest.ForceWest) }, command: drtest.DiscardEast,
-			want: map[string]string{"a": "succeeded at clear the records", "b": "skipped at choose the volumes"},
+			prepare: func(c *drtest.Command) { c.World.Command("a").Must(drtest.ForceWest) },
+			command: drtest.DiscardEast,
+			want:    map[string]string{"a": "succeeded at clear the records", "b": "skipped at choose the volumes"},
 		},
 		"a failover leaves an unprotected PVC behind": {
 			prepare: func(c *drtest.Command) { c.WithVolumes("new") }, command: drtest.ToWest,
 			want: labels.Merge(both("succeeded at schedule snapshots"), map[string]string{"new": "skipped at find"}),
 		},
 		"the user says no": {
-			prepare: func(c *drtest.Command) { c.Confirm = func(string) error { return drtest.ErrDeclined } }, command: drtest.ForceWest,
-			want: both("stopped at confirm"), exitCode: output.ExitUnknown,
+			prepare: func(c *drtest.Command) { c.Confirm = func(string) error { return drtest.ErrDeclined } },
+			command: drtest.ForceWest,
+			want:    both("stopped at confirm"), exitCode: output.ExitUnknown,
 		},
 		"a pod stops the whole planned failover": {
 			prepare: func(c *drtest.Command) { c.East.Apply(podWithB) }, command: drtest.ToWest,
@@ -55,16 +57,19 @@ func TestEachVolumeHasAResult(t *testing.T) {
 			exitCode: output.ExitUnhealthy,
 		},
 		"a failed demotion keeps the others from being promoted": {
-			prepare: func(c *drtest.Command) { c.FailRequests("demote " + drtest.ImageOf("b")) }, command: drtest.ToWest,
-			want: map[string]string{"a": "stopped at demote", "b": "failed at demote"}, exitCode: output.ExitUnknown,
+			prepare: func(c *drtest.Command) { c.FailRequests("demote " + drtest.ImageOf("b")) },
+			command: drtest.ToWest,
+			want:    map[string]string{"a": "stopped at demote", "b": "failed at demote"}, exitCode: output.ExitUnknown,
 		},
 		"a failed promotion doesn't stop the others": {
-			prepare: func(c *drtest.Command) { c.FailRequests("promote " + drtest.ImageOf("a")) }, command: drtest.ToWest,
+			prepare:  func(c *drtest.Command) { c.FailRequests("promote " + drtest.ImageOf("a")) },
+			command:  drtest.ToWest,
 			want:     map[string]string{"a": "failed at promote", "b": "succeeded at schedule snapshots"},
 			exitCode: output.ExitUnknown,
 		},
 		"a forced failover goes on after a failure": {
-			prepare: func(c *drtest.Command) { c.FailRequests("describe pool " + drtest.ImageOf("a")) }, command: drtest.ForceWest,
+			prepare:  func(c *drtest.Command) { c.FailRequests("describe pool " + drtest.ImageOf("a")) },
+			command:  drtest.ForceWest,
 			want:     map[string]string{"a": "failed at read", "b": "succeeded at schedule snapshots"},
 			exitCode: output.ExitUnknown,
 		},
@@ -86,7 +91,8 @@ func TestEachVolumeHasAResult(t *testing.T) {
 			exitCode: output.ExitUnhealthy,
 		},
 		"unprotect keeps the policy Retain if another volume fails": {
-			prepare: func(c *drtest.Command) { c.FailRequests("disable " + drtest.ImageOf("a")) }, command: drtest.RunUnprotect,
+			prepare:  func(c *drtest.Command) { c.FailRequests("disable " + drtest.ImageOf("a")) },
+			command:  drtest.RunUnprotect,
 			want:     map[string]string{"a": "failed at end mirroring", "b": "stopped at end mirroring"},
 			exitCode: output.ExitUnknown,
 		},
@@ -105,8 +111,9 @@ func TestEachVolumeHasAResult(t *testing.T) {
 			command: drtest.RunProtect, want: both("succeeded at write the objects"),
 		},
 		"no copy arrives in time": {
-			prepare: func(c *drtest.Command) { require.NoError(c.T, c.Link.Cut(c.T.Context())) }, command: drtest.RunProtect,
-			want: both("refused at wait for the copy"), exitCode: output.ExitUnhealthy,
+			prepare: func(c *drtest.Command) { require.NoError(c.T, c.Link.Cut(c.T.Context())) },
+			command: drtest.RunProtect,
+			want:    both("refused at wait for the copy"), exitCode: output.ExitUnhealthy,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"sync"
 	"testing"
 	"time"
 
@@ -119,9 +118,14 @@ func TestSetIsGivenUpIfAClientKeepsItsLock(t *testing.T) {
 with rados.Rados(conffile="") as cluster, rbd.Image(cluster.open_ioctx("pool"), "%s") as image:
     image.lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE_TRANSIENT)
     time.sleep(10)`
-	var holding sync.WaitGroup
-	holding.Go(func() { _, _ = w.East.Run(t.Context(), nil, "python3", "-c", fmt.Sprintf(client, drtest.ImageOf("b"))) })
-	w.Await("the client has the lock", func() bool { return len(w.East.RBD("lock ls pool/%s", drtest.ImageOf("b"))) > 0 })
+	held := make(chan error, 1)
+	go func() {
+		_, err := w.East.Run(t.Context(), nil, "python3", "-c", fmt.Sprintf(client, drtest.ImageOf("b")))
+		held <- err
+	}()
+	w.AwaitFrom(held, "the client has the lock", func() bool {
+		return len(w.East.RBD("lock ls pool/%s", drtest.ImageOf("b"))) > 0
+	})
 	before := w.East.Image("a").Newest()
 	given := make(chan error, 1)
 	go func() { given <- g.TakeSet() }()
@@ -132,7 +136,7 @@ with rados.Rados(conffile="") as cluster, rbd.Image(cluster.open_ioctx("pool"), 
 	require.NotEmpty(t, w.East.RBD("lock ls pool/%s", drtest.ImageOf("b")), "the write has waited for the other client")
 	require.ErrorContains(t, <-given, "a client has kept the lock of its image for more than 2 seconds")
 	require.Equal(t, before, w.East.Image("a").Newest())
-	holding.Wait()
+	<-held
 	require.NoError(t, g.TakeSet())
 }
 

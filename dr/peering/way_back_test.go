@@ -29,7 +29,9 @@ func TestCommandsSayThatTheWayBackIsClosed(t *testing.T) {
 		problems := w.Command().Status()["a"].Problems
 		require.Len(t, problems, 1)
 		require.Contains(t, problems[0], openWayBack)
-		for name, do := range map[string]drtest.Action{"failback": drtest.ToEast, "resync": drtest.DiscardEast, "protect": drtest.ProtectToEast} {
+		for name, do := range map[string]drtest.Action{
+			"failback": drtest.ToEast, "resync": drtest.DiscardEast, "protect": drtest.ProtectToEast,
+		} {
 			c := w.Command()
 			require.ErrorContains(t, do(c), openWayBack, name)
 			require.Zero(t, c.Writes, name)

@@ -67,7 +67,9 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 		want        []string
 		wantProblem string
 	}{
-		"a newer point replaces the oldest": {change: func(h *drtest.History) { h.Advance("fifth") }, want: writes[1:4]},
+		"a newer point replaces the oldest": {
+			change: func(h *drtest.History) { h.Advance("fifth") }, want: writes[1:4],
+		},
 		"time alone expires nothing": {
 			func(*drtest.History) { time.Sleep(time.Hour) }, writes[:3], "it only gets a mirror snapshot every 24h",
 		},
@@ -83,7 +85,8 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 			change: func(h *drtest.History) { h.West.AskForPoints(""); h.Advance("fifth") }, want: writes[:3],
 		},
 		"the annotation is wrong": {
-			func(h *drtest.History) { h.West.AskForPoints("1"); h.Advance("fifth") }, writes[:3], `namespace shop is "1"`,
+			func(h *drtest.History) { h.West.AskForPoints("1"); h.Advance("fifth") }, writes[:3],
+			`namespace shop is "1"`,
 		},
 		"the namespace is deleted": {want: writes[:3], change: func(h *drtest.History) {
 			h.West.Remove(&corev1.Namespace{Name: "shop"})
@@ -92,8 +95,12 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 		"west asks for none":    {change: func(h *drtest.History) { h.West.AskForPoints("0") }, want: []string{}},
 		"the number is lowered": {change: lower, want: writes[2:3]},
 		"east is down":          {change: func(h *drtest.History) { h.Disaster(); lower(h) }, want: writes[:3]},
-		"a split-brain":         {change: func(h *drtest.History) { h.Command().Must(drtest.ForceWest); lower(h) }, want: writes[:3]},
-		"a planned failover":    {change: func(h *drtest.History) { h.Command().Must(drtest.ToWest); lower(h) }, want: writes[:3]},
+		"a split-brain": {
+			change: func(h *drtest.History) { h.Command().Must(drtest.ForceWest); lower(h) }, want: writes[:3],
+		},
+		"a planned failover": {
+			change: func(h *drtest.History) { h.Command().Must(drtest.ToWest); lower(h) }, want: writes[:3],
+		},
 		"the PVC is deleted": {want: writes[:3], change: func(h *drtest.History) {
 			h.East.DeleteClaim("a")
 			h.Settle()
@@ -263,8 +270,10 @@ func TestVolumesOfANamespaceGetTheirPointsTogether(t *testing.T) {
 		then func(*drtest.History)
 		want [2]int
 	}{
-		"the late transfer arrives": {func(h *drtest.History) { h.Note("b", h.Mirror(h.East, h.West, "b")) }, [2]int{1, 1}},
-		"it never does":             {func(*drtest.History) { time.Sleep(30 * time.Minute) }, [2]int{1, 0}},
+		"the late transfer arrives": {
+			func(h *drtest.History) { h.Note("b", h.Mirror(h.East, h.West, "b")) }, [2]int{1, 1},
+		},
+		"it never does": {func(*drtest.History) { time.Sleep(30 * time.Minute) }, [2]int{1, 0}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

@@ -72,7 +72,8 @@ func growAndShrink(h *drtest.History) {
 	h.T.Helper()
 	resize := func(objects int) {
 		h.Each(func(name string) {
-			h.East.RBD("resize --no-progress --allow-shrink pool/%s --size=%dK", drtest.ImageOf(name), objects*drtest.ObjectSize>>10)
+			h.East.RBD("resize --no-progress --allow-shrink pool/%s --size=%dK", drtest.ImageOf(name),
+				objects*drtest.ObjectSize>>10)
 		})
 	}
 	resize(2 * drtest.ObjectCount)

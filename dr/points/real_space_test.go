@@ -37,7 +37,6 @@ func TestOverwritingEverythingNeitherFillsThePoolNorLosesTheOldestPoint(t *testi
 
 func TestThinVolumesGetPointsInAPoolWithThreeTimesTheirDataFree(t *testing.T) {
 	t.Parallel()
-	drtest.RequireRelease(t, drtest.CloningRelease())
 	w := drtest.StartBlueStore(t, drtest.CloningRelease())
 	var names []string
 	for n := range 20 {
@@ -73,7 +72,9 @@ func fillTo(w *drtest.World, s *drtest.Site, quota int) {
 
 func TestAgentDeletesPointsInAFullPool(t *testing.T) {
 	t.Parallel()
-	for name, flags := range map[string][]string{"with the exclusive lock": nil, "with only layering": drtest.OnlyLayering} {
+	for name, flags := range map[string][]string{
+		"with the exclusive lock": nil, "with only layering": drtest.OnlyLayering,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := drtest.WithSmallPool(t, 100*drtest.SpaceTestSize, flags...)
@@ -85,7 +86,8 @@ func TestAgentDeletesPointsInAFullPool(t *testing.T) {
 			h.West.TrimSnapshots()
 			space, err := h.West.Pool().FreeSpaceIn(t.Context(), plainceph.Pool)
 			require.NoError(t, err)
-			require.InDelta(t, 99*drtest.SpaceTestSize, space.Available, drtest.SpaceTestSize/4, "shared data counts once")
+			require.InDelta(t, 99*drtest.SpaceTestSize, space.Available, drtest.SpaceTestSize/4,
+				"shared data counts once")
 
 			fill(h.World, h.West)
 			h.OfWest.RunRound()
@@ -119,18 +121,23 @@ func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
 		// isCopiedAgain is true if west gets a new copy.
 		isCopiedAgain bool
 	}{
-		"unprotect": {command: drtest.RunUnprotect, prepare: func(h *drtest.History) { h.East.EditNamespace(drtest.WithoutLabels) }},
+		"unprotect": {
+			command: drtest.RunUnprotect,
+			prepare: func(h *drtest.History) { h.East.EditNamespace(drtest.WithoutLabels) },
+		},
 		"prune": {command: drtest.RunPrune, prepare: func(h *drtest.History) {
 			h.East.DeleteClaim("a")
 			fill(h.World, h.East)
 		}},
-		"resync --permanently": {command: drtest.DeleteNewerWest, isCopiedAgain: true, prepare: func(h *drtest.History) {
-			// The new copy would otherwise need more room than the old one, for east's older snapshot.
-			h.Transfer()
-			h.Transfer()
-			h.Command().Must(drtest.ForceWest)
-			h.West.Write("a", "discarded")
-		}},
+		"resync --permanently": {
+			command: drtest.DeleteNewerWest, isCopiedAgain: true, prepare: func(h *drtest.History) {
+				// The new copy would otherwise need more room than the old one, for east's older snapshot.
+				h.Transfer()
+				h.Transfer()
+				h.Command().Must(drtest.ForceWest)
+				h.West.Write("a", "discarded")
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

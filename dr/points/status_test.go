@@ -60,12 +60,17 @@ func TestStatusSaysWhyNoPointsAreTaken(t *testing.T) {
 		change func(*drtest.History)
 		want   string
 	}{
-		"they are taken":          {change: func(*drtest.History) {}},
-		"west asks for none":      {change: func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("0") }},
+		"they are taken": {change: func(*drtest.History) {}},
+		"west asks for none": {
+			change: func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("0") },
+		},
 		"the annotation is wrong": {func(h *drtest.History) { h.West.AskForPoints("1") }, `namespace shop is "1"`},
-		"the agent has stopped":   {func(*drtest.History) { time.Sleep(time.Hour) }, "no volume agent is running in west"},
+		"the agent has stopped": {
+			func(*drtest.History) { time.Sleep(time.Hour) }, "no volume agent is running in west",
+		},
 		"only east asks for them": {
-			func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("") }, "Add the annotation in west",
+			func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("") },
+			"Add the annotation in west",
 		},
 		"the pool is too full": {want: "Add capacity", change: func(h *drtest.History) {
 			h.Model.Edit(func() { h.Model.West.Available = drtest.ObjectSize })

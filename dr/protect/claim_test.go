@@ -34,9 +34,11 @@ func fromChart(claim *corev1.PersistentVolumeClaim) {
 
 func TestPVCInThePeerIsThatOfTheApplication(t *testing.T) {
 	for loss, lose := range map[string]func(*drtest.World){
-		"nothing is deleted":         func(*drtest.World) {},
-		"both PVCs are deleted":      func(w *drtest.World) { w.East.DeleteClaim("a"); w.West.DeleteClaim("a") },
-		"west's objects are deleted": func(w *drtest.World) { w.West.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a")) },
+		"nothing is deleted":    func(*drtest.World) {},
+		"both PVCs are deleted": func(w *drtest.World) { w.East.DeleteClaim("a"); w.West.DeleteClaim("a") },
+		"west's objects are deleted": func(w *drtest.World) {
+			w.West.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a"))
+		},
 	} {
 		for kind, do := range map[string]drtest.Action{"planned": drtest.ToWest, "forced": drtest.ForceWest} {
 			t.Run(loss+", "+kind, func(t *testing.T) {
@@ -103,7 +105,8 @@ func TestStatefulSetThatHasShrunkAndGrownGetsItsNewVolume(t *testing.T) {
 		w.Command("db-2").Must(drtest.RunProtect)
 		w.Command("db-2").Must(drtest.ToWest)
 		require.True(t, w.East.IsMountable("db-2"), "its predecessor stays")
-		require.Equal(t, drtest.VolumeNamed("second").Name, drtest.Get(w.West, drtest.ClaimNamed("db-2")).Spec.VolumeName)
+		require.Equal(t, drtest.VolumeNamed("second").Name,
+			drtest.Get(w.West, drtest.ClaimNamed("db-2")).Spec.VolumeName)
 		drtest.RequireData(t, want, w.West.Read("second"), "the new volume")
 	})
 }
@@ -176,7 +179,8 @@ func TestVolumeThatIsLeftBehindWaitsForItsNextPVC(t *testing.T) {
 		// helm uninstall returns before its PVCs are gone.
 		c.Confirm = func(string) error { w.East.Remove(drtest.ClaimNamed("a")); return nil }
 		c.Must(drtest.ToWest)
-		require.Equal(t, pvc.ReferenceTo(drtest.ClaimNamed("a")), drtest.Get(w.East, drtest.VolumeNamed("a")).Spec.ClaimRef)
+		require.Equal(t, pvc.ReferenceTo(drtest.ClaimNamed("a")),
+			drtest.Get(w.East, drtest.VolumeNamed("a")).Spec.ClaimRef)
 	})
 }
 
@@ -223,8 +227,7 @@ func withAPIServerInWest(t *testing.T) *drtest.World {
 	if testing.Short() {
 		t.Skip("it starts an API server")
 	}
-	m := drtest.StartModel(t, false)
-	w := drtest.NewWorld(t, m.East, m.West, m)
+	w := drtest.StartModel(t)
 	w.West.StartAPIServer()
 	return w
 }

@@ -48,7 +48,8 @@ func TestAttributesClassThatIsSetLaterSurvivesAFailover(t *testing.T) {
 					failOver(w)
 					w.West.RequireUsable("a", want)
 					require.Equal(t, limited, drtest.Get(w.West, drtest.ClaimNamed("a")).Spec.VolumeAttributesClassName)
-					require.Equal(t, limited, drtest.Get(w.West, drtest.VolumeNamed("a")).Spec.VolumeAttributesClassName)
+					require.Equal(t, limited,
+						drtest.Get(w.West, drtest.VolumeNamed("a")).Spec.VolumeAttributesClassName)
 				})
 			})
 		}

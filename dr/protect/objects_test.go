@@ -399,6 +399,7 @@ func TestStandbyVolumeFollowsTheStorageClassOfItsCluster(t *testing.T) {
 func TestCopyWithXFSDoesNotGetTheMountOptionsOfAClassForExt4(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.West.EditClass(func(class *storagev1.StorageClass) { class.MountOptions = []string{"data=ordered"} })
-		require.NotContains(t, drtest.Get(w.WithProtected("a").West, drtest.VolumeNamed("a")).Spec.MountOptions, "data=ordered")
+		require.NotContains(t, drtest.Get(w.WithProtected("a").West, drtest.VolumeNamed("a")).Spec.MountOptions,
+			"data=ordered")
 	})
 }

@@ -85,10 +85,12 @@ func TestImmediateBindingIsOnlyAWarningForPVCsFromGit(t *testing.T) {
 // The tool would create the PVC again, and the application would start on an empty volume.
 func TestStandbyOfAPVCFromGitIsNotRetired(t *testing.T) {
 	for name, retire := range map[string]func(*drtest.World){
-		"by the agent":          func(w *drtest.World) { w.StartAgents().Settle() },
-		"by protect":            func(w *drtest.World) { w.Command().Must(drtest.RunProtect) },
-		"by a planned failover": func(w *drtest.World) { w.Command().WithReleased(failover.LeaveReleased).Must(drtest.ToWest) },
-		"by a forced failover":  func(w *drtest.World) { w.Command().Must(drtest.ForceWest) },
+		"by the agent": func(w *drtest.World) { w.StartAgents().Settle() },
+		"by protect":   func(w *drtest.World) { w.Command().Must(drtest.RunProtect) },
+		"by a planned failover": func(w *drtest.World) {
+			w.Command().WithReleased(failover.LeaveReleased).Must(drtest.ToWest)
+		},
+		"by a forced failover": func(w *drtest.World) { w.Command().Must(drtest.ForceWest) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -101,7 +103,8 @@ func TestStandbyOfAPVCFromGitIsNotRetired(t *testing.T) {
 				time.Sleep(2 * drtest.RetirementDelay)
 				retire(w)
 				for _, name := range []string{"a", "of-east"} {
-					require.Equal(t, drtest.VolumeNamed(name).Name, drtest.Get(w.West, drtest.ClaimNamed(name)).Spec.VolumeName)
+					require.Equal(t, drtest.VolumeNamed(name).Name,
+						drtest.Get(w.West, drtest.ClaimNamed(name)).Spec.VolumeName)
 				}
 				w.West.RequireRetired("scaled-down")
 			})

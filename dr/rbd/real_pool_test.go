@@ -75,14 +75,12 @@ func TestDeleteDelayAndFreeSpaceComeFromWhereAnAdminSetsThem(t *testing.T) {
 
 func TestClientThatCannotReadItsKeySaysWhichImageToChange(t *testing.T) {
 	t.Parallel()
-	if drtest.RealReleases["Ceph 18"] == nil || drtest.RealReleases["Ceph 20"] == nil {
-		t.Skip("it needs real Ceph 18 and 20: run make e2e-volumes")
-	}
-	pair, err := plainceph.Start(t.Context(), "20")
-	require.NoError(t, err)
-	t.Cleanup(pair.Stop)
+	release := drtest.CloningRelease()
+	drtest.RequireRelease(t, "18")
+	drtest.RequireRelease(t, release)
+	_, pair := drtest.StartPair(t, plainceph.Start, release)
 	require.NoError(t, pair.UseClient(t.Context(), "18"))
-	_, err = rbd.RunPreflight(t.Context(), rbd.NewSession(pair.East.Stream).Call)
+	_, err := rbd.RunPreflight(t.Context(), rbd.NewSession(pair.East.Stream).Call)
 	require.Regexp(t, `The client has Ceph 18\.\d+\.\d+, and its key has the type aes256k, which that version can't `+
 		`read. Give Rook's toolbox the image of the CephCluster$`, err)
 }

@@ -16,7 +16,8 @@ import (
 // reportOfCeph returns the reports on the volume a as the rbd program shows them, without its placeholders.
 func reportOfCeph(s *drtest.Site) (report rbd.Report) {
 	s.T.Helper()
-	require.NoError(s.T, json.Unmarshal(s.RBD("mirror image status --format=json pool/%s", drtest.ImageOf("a")), &report))
+	require.NoError(s.T,
+		json.Unmarshal(s.RBD("mirror image status --format=json pool/%s", drtest.ImageOf("a")), &report))
 	report.Peers = slices.DeleteFunc(append([]rbd.Report{}, report.Peers...), rbd.Report.IsMissing)
 	if report.IsMissing() {
 		return rbd.Report{Peers: report.Peers}

@@ -41,12 +41,13 @@ func TestRebindUndoesTheDeletionOfAPVC(t *testing.T) {
 		}{
 			"nothing has taken its name": {func(w *drtest.World, _ func()) { w.East.DeleteClaim("a") }, "a", 0},
 			"its PV is gone too": {
-				func(w *drtest.World, _ func()) { w.East.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a")) }, "a", 0,
+				func(w *drtest.World, _ func()) { w.East.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a")) },
+				"a", 0,
 			},
-			"an empty volume has its name": {recreateClaim, drtest.PvOf("a"), 1},
+			"an empty volume has its name": {recreateClaim, drtest.PVOf("a"), 1},
 			"the PVC of the empty volume is gone too": {
 				func(w *drtest.World, inform func()) { recreateClaim(w, inform); w.East.DeleteClaimOf("a", "second") },
-				drtest.PvOf("a"), 0,
+				drtest.PVOf("a"), 0,
 			},
 		} {
 			t.Run(informer+", "+name, func(t *testing.T) {
@@ -65,11 +66,13 @@ func TestRebindUndoesTheDeletionOfAPVC(t *testing.T) {
 					run.Must(rebindEast)
 					require.Len(t, run.Questions, c.questions)
 					w.East.RequireUsable("a", want)
-					require.Equal(t, hasSecond, w.East.Has(drtest.VolumeNamed("second")) && w.East.Image("second").Exists())
+					require.Equal(t, hasSecond,
+						w.East.Has(drtest.VolumeNamed("second")) && w.East.Image("second").Exists())
 
 					inform()
 					for _, s := range w.Statuses().Volumes {
-						require.Equal(t, s.PersistentVolume != drtest.VolumeNamed("a").Name, s.State == status.Released, s)
+						require.Equal(t, s.PersistentVolume != drtest.VolumeNamed("a").Name,
+							s.State == status.Released, s)
 						require.Empty(t, s.Problems)
 					}
 					w.Disaster()
@@ -83,7 +86,7 @@ func TestRebindUndoesTheDeletionOfAPVC(t *testing.T) {
 
 func TestCommandsDoNotGuessBetweenNamesakes(t *testing.T) {
 	const ambiguous = "several volumes have had this PVC"
-	rebindOld := "volume rebind east -n shop " + drtest.PvOf("a")
+	rebindOld := "volume rebind east -n shop " + drtest.PVOf("a")
 	moving := func(do drtest.Action) drtest.Action {
 		return func(c *drtest.Command) error { return do(c.WithReleased(failover.MoveReleased)) }
 	}
@@ -95,19 +98,23 @@ func TestCommandsDoNotGuessBetweenNamesakes(t *testing.T) {
 	}{
 		"a failback that should move the old volume": {false, []string{"a"}, moving(drtest.ToEast), rebindOld},
 		"a failover that should move all volumes":    {false, nil, moving(drtest.ToWest), rebindOld},
-		"a failover of the old volume":               {false, []string{drtest.PvOf("a")}, drtest.ToWest, rebindOld},
-		"protect for the old volume":                 {false, []string{drtest.PvOf("a")}, drtest.RunProtect, rebindOld},
+		"a failover of the old volume":               {false, []string{drtest.PVOf("a")}, drtest.ToWest, rebindOld},
+		"protect for the old volume":                 {false, []string{drtest.PVOf("a")}, drtest.RunProtect, rebindOld},
 		"rebind by the name of the PVC":              {false, []string{"a"}, rebindEast, ambiguous},
-		"rebind where the old volume is a copy":      {false, []string{drtest.PvOf("a")}, drtest.RebindWest, "only has its copy"},
-		"prune for the volume in use":                {false, []string{drtest.PvOf("second")}, drtest.RunPrune, "isn't released"},
-		"a PV of another namespace":                  {false, []string{"pv/other"}, drtest.ToWest, "with -n"},
+		"rebind where the old volume is a copy": {
+			false, []string{drtest.PVOf("a")}, drtest.RebindWest, "only has its copy",
+		},
+		"prune for the volume in use": {false, []string{drtest.PVOf("second")}, drtest.RunPrune, "isn't released"},
+		"a PV of another namespace":   {false, []string{"pv/other"}, drtest.ToWest, "with -n"},
 
 		"a failback of two released volumes":        {true, []string{"a"}, moving(drtest.ToEast), ambiguous},
 		"a failover of two released volumes":        {true, []string{"a"}, drtest.ToWest, ambiguous},
 		"a forced failover of two released volumes": {true, nil, moving(drtest.ForceWest), ambiguous},
-		"a failover of the one without the standby": {true, []string{drtest.PvOf("a")}, drtest.ToWest, "volume rebind west"},
-		"rebind of two released volumes":            {true, []string{"a"}, rebindEast, ambiguous},
-		"prune of two released volumes":             {true, []string{"a"}, drtest.RunPrune, ambiguous},
+		"a failover of the one without the standby": {
+			true, []string{drtest.PVOf("a")}, drtest.ToWest, "volume rebind west",
+		},
+		"rebind of two released volumes": {true, []string{"a"}, rebindEast, ambiguous},
+		"prune of two released volumes":  {true, []string{"a"}, drtest.RunPrune, ambiguous},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -128,7 +135,7 @@ func TestNameOfAPVCMeansTheVolumeInUse(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		recreateClaim(w.WithVolumes("a"), w.ProtectAll)
 		w.Command("a").Must(drtest.RunProtect)
-		require.Contains(t, w.Command("a").Must(drtest.ToWest), "a ("+drtest.PvOf("a")+"): skipped")
+		require.Contains(t, w.Command("a").Must(drtest.ToWest), "a ("+drtest.PVOf("a")+"): skipped")
 		require.Equal(t, drtest.VolumeNamed("second").Name, drtest.Get(w.West, drtest.ClaimNamed("a")).Spec.VolumeName)
 
 		w.Command("a").Accepting(volume.DeletedByMistakeDoubt).Must(drtest.RunPrune)
@@ -142,7 +149,7 @@ func TestUserChoosesBetweenReleasedNamesakes(t *testing.T) {
 		recreateClaim(w.WithVolumes("a"), w.ProtectAll)
 		w.East.DeleteClaimOf("a", "second")
 		c := w.Command()
-		c.Ask = func(question string) (bool, error) { return strings.Contains(question, drtest.PvOf("a")), nil }
+		c.Ask = func(question string) (bool, error) { return strings.Contains(question, drtest.PVOf("a")), nil }
 		c.Must(drtest.ToWest)
 		w.West.RequireUsable("a", w.East.Read("a"))
 		require.False(t, w.West.IsMountable("second"))
@@ -154,15 +161,15 @@ func TestOldVolumeComesBackInADisaster(t *testing.T) {
 		want := w.WithVolumes("a", "b").East.Read("a")
 		recreateClaim(w, w.ProtectAll)
 		w.Disaster()
-		advice := "volume rebind west -n shop " + drtest.PvOf("a")
+		advice := "volume rebind west -n shop " + drtest.PVOf("a")
 		require.ErrorContains(t, drtest.ForceWest(w.Command().WithReleased(failover.MoveReleased)), advice)
 		w.West.RequireUsable("b", w.East.Read("b"))
 		require.True(t, w.West.IsMountable("second"))
 
-		require.ErrorContains(t, drtest.ForceWest(w.Command(drtest.PvOf("a"))), advice)
-		w.Command(drtest.PvOf("a")).Must(drtest.RebindWest)
+		require.ErrorContains(t, drtest.ForceWest(w.Command(drtest.PVOf("a"))), advice)
+		w.Command(drtest.PVOf("a")).Must(drtest.RebindWest)
 		w.West.RequireUsable("a", want)
-		require.Contains(t, w.Command().Must(drtest.ForceWest), drtest.PvOf("second")+"): skipped: it is released")
+		require.Contains(t, w.Command().Must(drtest.ForceWest), drtest.PVOf("second")+"): skipped: it is released")
 	})
 }
 
@@ -172,8 +179,8 @@ func TestStatusTellsNamesakesApart(t *testing.T) {
 		var printed strings.Builder
 		require.NoError(t, plugin.PrintStatus(&printed, &output.Flags{}, "shop", w.Statuses()))
 		text := strings.Join(strings.Fields(printed.String()), " ")
-		require.Contains(t, text, "a ("+drtest.PvOf("a")+"): it is released")
-		require.Contains(t, text, "volume rebind east -n shop "+drtest.PvOf("a"))
+		require.Contains(t, text, "a ("+drtest.PVOf("a")+"): it is released")
+		require.Contains(t, text, "volume rebind east -n shop "+drtest.PVOf("a"))
 	})
 }
 
@@ -186,7 +193,10 @@ func TestCommandFailsIfItSkipsANamedVolume(t *testing.T) {
 	}{
 		"protect":  {release, drtest.RunProtect, "volume rebind east"},
 		"rehearse": {release, drtest.RunRehearse, "volume rebind east"},
-		"resync":   {func(w *drtest.World) { w.Command("a").Must(drtest.ForceWest) }, drtest.DiscardEast, "promote it there first"},
+		"resync": {
+			func(w *drtest.World) { w.Command("a").Must(drtest.ForceWest) }, drtest.DiscardEast,
+			"promote it there first",
+		},
 		"verify, although an earlier volume of the PVC is protected": {
 			func(w *drtest.World) { release(w); w.East.Provision("b", "second") }, drtest.RunVerify, "volume protect",
 		},
@@ -217,7 +227,8 @@ func TestRebindReservesTheVolumeBeforeItsDeletedPVCIsGone(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		free := holdDeletedClaim(w.WithProtected("a").East)
 		require.ErrorContains(t, rebindEast(w.Command("a").Impatient()), "Delete any pod that uses it")
-		require.Empty(t, drtest.Get(w.East, drtest.VolumeNamed("a")).Spec.ClaimRef.UID, "a new PVC would get an empty volume")
+		require.Empty(t, drtest.Get(w.East, drtest.VolumeNamed("a")).Spec.ClaimRef.UID,
+			"a new PVC would get an empty volume")
 		free()
 		w.Command("a").Must(rebindEast)
 		w.East.RequireUsable("a", w.West.Read("a"))
@@ -238,7 +249,7 @@ func TestForcedFailoverDoesNotMistakeAnOldVolumeForItsUnprotectedSuccessor(t *te
 			w *drtest.World,
 		) {
 			w.Command("b").Must(drtest.RunProtect)
-			_ = drtest.RunProtect(w.Command(drtest.PvOf("a")))
+			_ = drtest.RunProtect(w.Command(drtest.PVOf("a")))
 			w.Disaster()
 		},
 	} {
@@ -273,9 +284,10 @@ func TestAdviceLeadsToAVolumeThatWasLeftBehindByMistake(t *testing.T) {
 		w.East.DeleteClaim("a")
 		w.Command().WithReleased(failover.LeaveReleased).Must(drtest.ToWest)
 		w.West.Provision("a", "second")
-		require.ErrorContains(t, drtest.ToWest(w.Command(drtest.PvOf("a"))), "volume rebind west -n shop "+drtest.PvOf("a"))
-		w.Command(drtest.PvOf("a")).Must(drtest.RebindWest)
-		w.Command(drtest.PvOf("a")).Must(drtest.ToWest)
+		require.ErrorContains(t, drtest.ToWest(w.Command(drtest.PVOf("a"))),
+			"volume rebind west -n shop "+drtest.PVOf("a"))
+		w.Command(drtest.PVOf("a")).Must(drtest.RebindWest)
+		w.Command(drtest.PVOf("a")).Must(drtest.ToWest)
 		w.West.RequireUsable("a", want)
 		requireSecondRetained(w.West)
 	})

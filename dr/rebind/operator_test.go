@@ -268,7 +268,8 @@ func TestOperatorHasToAdoptAllPVCsOrNone(t *testing.T) {
 				for _, name := range []string{"a", "b", "other"} {
 					listed, want := w.Command().Status()[name], c.isProblem && name != "other"
 					require.Equal(t, want, strings.Contains(drtest.Encode(listed.Problems), adoptionAdvice), name)
-					require.Equal(t, want, strings.Contains(drtest.Encode(a.OfWest.Status(name).Problems), adoptionAdvice),
+					require.Equal(t, want,
+						strings.Contains(drtest.Encode(a.OfWest.Status(name).Problems), adoptionAdvice),
 						"the agent's status of %s", name)
 					if strings.Contains(drtest.Encode(listed.Warnings), "has no owner in west") {
 						unowned = append(unowned, name)
@@ -315,7 +316,8 @@ func TestOwnerThatIsNoControllerGetsAWarningToo(t *testing.T) {
 		w.WithVolumes("a").East.EditClaim("a", func(claim *corev1.PersistentVolumeClaim) {
 			claim.OwnerReferences = []metav1.OwnerReference{{APIVersion: "x.example/v1", Kind: "Kafka", Name: "log"}}
 		})
-		require.Contains(t, w.Command().Must(drtest.RunProtect), "the PVC belongs to Kafka log, and has no owner in west")
+		require.Contains(t, w.Command().Must(drtest.RunProtect),
+			"the PVC belongs to Kafka log, and has no owner in west")
 	})
 }
 
@@ -361,8 +363,14 @@ func TestPendingDiskOfAVMGetsTheCopyWithoutAnImport(t *testing.T) {
 				output := bind(withDisk(w))
 				claim := drtest.Get(w.West, drtest.ClaimNamed("a"))
 				require.Equal(t, drtest.VolumeNamed("a").Name, claim.Spec.VolumeName)
-				require.Contains(t, []any{"", string(claim.UID)},
-					string(drtest.Get(w.West, drtest.VolumeNamed("a")).Spec.ClaimRef.UID), "Kubernetes can finish the binding")
+				require.Contains(
+					t,
+					[]any{"", string(claim.UID)},
+					string(
+						drtest.Get(w.West, drtest.VolumeNamed("a")).Spec.ClaimRef.UID,
+					),
+					"Kubernetes can finish the binding",
+				)
 				require.Equal(t, "Succeeded", claim.Annotations[importedAnnotation])
 				require.Equal(t, "root", claim.Annotations["cdi.kubevirt.io/storage.populatedFor"])
 				require.NotRegexp(t, "has no owner|delete the PVC in", output)

@@ -48,7 +48,8 @@ func TestShadowedVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 			func(c *drtest.Command) error { return drtest.ToWest(c.WithReleased(failover.MoveReleased)) },
 		},
 		"a promoted volume": {
-			func(w *drtest.World, inform func()) { w.Command().Must(drtest.ToWest); inform(); w.West.ReplaceClaim() }, nil,
+			func(w *drtest.World, inform func()) { w.Command().Must(drtest.ToWest); inform(); w.West.ReplaceClaim() },
+			nil,
 		},
 		"a promoted volume that was released for a moment": {func(w *drtest.World, inform func()) {
 			w.Command().Must(drtest.ToWest)
@@ -101,7 +102,8 @@ func TestShadowedVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 
 					w.Command().Must(drtest.RebindWest)
 					inform()
-					require.Equal(t, drtest.VolumeNamed("a").Name, drtest.Get(w.West, drtest.ClaimNamed("a")).Spec.VolumeName)
+					require.Equal(t, drtest.VolumeNamed("a").Name,
+						drtest.Get(w.West, drtest.ClaimNamed("a")).Spec.VolumeName)
 					if c.finish != nil {
 						w.Command().Must(c.finish)
 					}
@@ -162,7 +164,7 @@ func TestPromotedVolumeThatLosesItsPVCIsNotOfferedForPruning(t *testing.T) {
 		want := w.WithProtected("a").East.Read("a")
 		w.Command().Must(drtest.ToWest)
 		w.West.DeleteClaim("a")
-		require.Contains(t, drtest.Encode(w.Statuses()), "volume rebind west -n shop "+drtest.PvOf("a"))
+		require.Contains(t, drtest.Encode(w.Statuses()), "volume rebind west -n shop "+drtest.PVOf("a"))
 		require.NotContains(t, drtest.Encode(w.Statuses()), "prune")
 		w.Command("a").Must(drtest.RebindWest)
 		w.West.RequireUsable("a", want)
@@ -199,7 +201,8 @@ func TestRebindInADisaster(t *testing.T) {
 		"a tool recreates it at once": {func(s *drtest.Site) {
 			claim := drtest.ClaimNamed("a")
 			claim.Labels = map[string]string{"app": "a"}
-			require.Empty(s.T, drtest.Get(s, drtest.VolumeNamed("a")).Spec.ClaimRef.UID, "Kubernetes would provision a volume")
+			require.Empty(s.T, drtest.Get(s, drtest.VolumeNamed("a")).Spec.ClaimRef.UID,
+				"Kubernetes would provision a volume")
 			s.Add(claim)
 		}, ""},
 		"its manifest doesn't fit": {func(s *drtest.Site) { s.Provision("a", "third") }, "was created again"},
@@ -261,9 +264,11 @@ func TestRebindChangesNothing(t *testing.T) {
 		prepare func(*drtest.World, *drtest.Command)
 		want    string
 	}{
-		"without a yes":   {func(_ *drtest.World, c *drtest.Command) { c.Impatient() }, "declined"},
-		"in a dry run":    {func(_ *drtest.World, c *drtest.Command) { c.DryRun = true }, ""},
-		"for a wrong PVC": {func(_ *drtest.World, c *drtest.Command) { c.Names = []string{"b"} }, "no PVC or protected volume b"},
+		"without a yes": {func(_ *drtest.World, c *drtest.Command) { c.Impatient() }, "declined"},
+		"in a dry run":  {func(_ *drtest.World, c *drtest.Command) { c.DryRun = true }, ""},
+		"for a wrong PVC": {
+			func(_ *drtest.World, c *drtest.Command) { c.Names = []string{"b"} }, "no PVC or protected volume b",
+		},
 		"without a copy": {
 			func(w *drtest.World, _ *drtest.Command) {
 				w.Model.Edit(func() { delete(w.Model.West.Images, drtest.ImageOf("a")) })
@@ -295,7 +300,11 @@ func TestRebindChangesNothing(t *testing.T) {
 
 func TestSuccessorOfAPromotedVolumeIsProtected(t *testing.T) {
 	for name, replace := range map[string]func(*drtest.Agents){
-		"after a pod has used the volume": func(a *drtest.Agents) { a.West.RunPod("a"); a.Settle(); a.West.ReplaceClaim() },
+		"after a pod has used the volume": func(a *drtest.Agents) {
+			a.West.RunPod("a")
+			a.Settle()
+			a.West.ReplaceClaim()
+		},
 		"with the annotation": func(a *drtest.Agents) {
 			a.West.ReplaceClaim()
 			a.West.Annotate("a", v1alpha1.ReplacesAnnotation, drtest.VolumeNamed("a").Name)
@@ -310,7 +319,8 @@ func TestSuccessorOfAPromotedVolumeIsProtected(t *testing.T) {
 				a.Settle()
 				require.Equal(t, status.Protected, a.OfWest.Status("a").State)
 				require.Contains(t, drtest.Encode(w.Statuses()), "another volume has taken its name")
-				require.Equal(t, drtest.VolumeNamed("second").Name, drtest.Get(w.East, drtest.ClaimNamed("a")).Spec.VolumeName)
+				require.Equal(t, drtest.VolumeNamed("second").Name,
+					drtest.Get(w.East, drtest.ClaimNamed("a")).Spec.VolumeName)
 			})
 		})
 	}
@@ -321,11 +331,13 @@ func TestAgentOnlyGuardsStandbyCopies(t *testing.T) {
 		change         func(*drtest.Agents)
 		inEast, inWest bool
 	}{
-		"a standby":               {func(*drtest.Agents) {}, false, true},
-		"its PVC is deleted":      {func(a *drtest.Agents) { a.Disaster(); a.West.DeleteClaim("a") }, false, true},
-		"its list is deleted":     {func(a *drtest.Agents) { a.West.Remove(standbyList(a.West)) }, false, true},
-		"the original's PVC goes": {func(a *drtest.Agents) { a.East.DeleteClaim("a"); a.West.DeleteClaim("a") }, false, true},
-		"a failover":              {func(a *drtest.Agents) { a.Command().Must(drtest.ToWest) }, true, false},
+		"a standby":           {func(*drtest.Agents) {}, false, true},
+		"its PVC is deleted":  {func(a *drtest.Agents) { a.Disaster(); a.West.DeleteClaim("a") }, false, true},
+		"its list is deleted": {func(a *drtest.Agents) { a.West.Remove(standbyList(a.West)) }, false, true},
+		"the original's PVC goes": {
+			func(a *drtest.Agents) { a.East.DeleteClaim("a"); a.West.DeleteClaim("a") }, false, true,
+		},
+		"a failover": {func(a *drtest.Agents) { a.Command().Must(drtest.ToWest) }, true, false},
 		"it is retired": {func(a *drtest.Agents) {
 			a.East.DeleteClaim("a")
 			time.Sleep(2 * drtest.RetirementDelay)

@@ -29,7 +29,8 @@ func TestRehearsalOfAPointHasItsDataAndKeepsItUntilTheEnd(t *testing.T) {
 		require.NotContains(t, printed, "warning")
 		w.West.RequireRehearsed(good.Data, "the clone")
 		clone := w.West.RehearsedImage("a")
-		require.Equal(t, "8Mi", drtest.Get(w.West, drtest.ClaimNamed("trial/a")).Spec.Resources.Requests.Storage().String())
+		require.Equal(t, "8Mi",
+			drtest.Get(w.West, drtest.ClaimNamed("trial/a")).Spec.Resources.Requests.Storage().String())
 		require.EqualValues(t, 8<<20, w.West.ImageNamed(clone).Size)
 		require.NoError(t, w.West.WriteObjects(t.Context(), clone, []*string{new("rehearsed")}, false))
 
@@ -72,7 +73,9 @@ func TestRehearsalOfAPointWorksWhateverHappenedToTheVolume(t *testing.T) {
 			h.East.Provision("a", "successor")
 			h.Command().Must(drtest.RunProtect)
 		},
-		"west has lost its objects": func(h *drtest.History) { h.West.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a")) },
+		"west has lost its objects": func(h *drtest.History) {
+			h.West.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a"))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

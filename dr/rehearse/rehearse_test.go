@@ -6,7 +6,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -73,8 +72,11 @@ func TestRehearsalHasTheNewestDataAndLeavesProductionAlone(t *testing.T) {
 
 func TestFailoverWorksDuringARehearsal(t *testing.T) {
 	for name, failOver := range map[string]func(*drtest.World){
-		"planned":              func(w *drtest.World) { w.Command().Everywhere().Must(drtest.ToWest) },
-		"forced during a copy": func(w *drtest.World) { drtest.HalfCopy(w); w.Command().Everywhere().Must(drtest.ForceWest) },
+		"planned": func(w *drtest.World) { w.Command().Everywhere().Must(drtest.ToWest) },
+		"forced during a copy": func(w *drtest.World) {
+			drtest.HalfCopy(w)
+			w.Command().Everywhere().Must(drtest.ForceWest)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithCloningCeph(t, func(t *testing.T, w *drtest.World) {
@@ -95,10 +97,9 @@ func TestFailoverWorksDuringARehearsal(t *testing.T) {
 func TestRehearsalIsRightWhetherOrNotSnapshotsLag(t *testing.T) {
 	for _, isFixed := range []bool{false, true} {
 		t.Run(fmt.Sprint("fixed: ", isFixed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				m := drtest.StartModel(t, isFixed)
-				w := drtest.NewWorld(t, m.East, m.West, m)
-				w.Model = m
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				m := w.Model
+				m.Edit(func() { m.IsFixed = isFixed })
 				w.WithProtected("a")
 				require.NoError(t, w.Link.Slow(t.Context()))
 				// The application writes after each step, so each snapshot has other data.
@@ -158,13 +159,16 @@ func TestRehearsalWarns(t *testing.T) {
 		want    string
 	}{
 		"of an earlier run": {
-			func(w *drtest.World) { w.WithProtected("a").Command().Must(drtest.RunRehearse) }, "keeps its clone from an earlier run",
+			func(w *drtest.World) { w.WithProtected("a").Command().Must(drtest.RunRehearse) },
+			"keeps its clone from an earlier run",
 		},
 		"of a damaged copy": {
-			func(w *drtest.World) { drtest.DamageCopy(w); require.Error(w.T, drtest.RunVerify(w.Command())) }, "the copy differed",
+			func(w *drtest.World) { drtest.DamageCopy(w); require.Error(w.T, drtest.RunVerify(w.Command())) },
+			"the copy differed",
 		},
 		"of a PVC without a copy": {
-			func(w *drtest.World) { w.WithProtected("a").East.ProvisionCephFS("uploads") }, "uploads: warning: it has no copy",
+			func(w *drtest.World) { w.WithProtected("a").East.ProvisionCephFS("uploads") },
+			"uploads: warning: it has no copy",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -250,7 +254,9 @@ func TestRehearsalIsRefusedWithoutAnyWrite(t *testing.T) {
 		prepare func(*drtest.World)
 		want    string
 	}{
-		"a PVC of that name":    {func(w *drtest.World) { w.West.Add(drtest.ClaimNamed("trial/b")) }, "already has a PVC"},
+		"a PVC of that name": {
+			func(w *drtest.World) { w.West.Add(drtest.ClaimNamed("trial/b")) }, "already has a PVC",
+		},
 		"a protected namespace": {func(w *drtest.World) { w.WithProtected("trial/c") }, "trial has protected volumes"},
 		"a namespace that is only protected in east so far": {
 			func(w *drtest.World) {
@@ -258,8 +264,10 @@ func TestRehearsalIsRefusedWithoutAnyWrite(t *testing.T) {
 			},
 			"namespace trial has protected volumes",
 		},
-		"the wrong direction": {func(w *drtest.World) { w.Command().Must(drtest.ToWest) }, "list the cluster where it is primary"},
-		"a split-brain":       {func(w *drtest.World) { w.Command().Must(drtest.ForceWest) }, "split-brain"},
+		"the wrong direction": {
+			func(w *drtest.World) { w.Command().Must(drtest.ToWest) }, "list the cluster where it is primary",
+		},
+		"a split-brain": {func(w *drtest.World) { w.Command().Must(drtest.ForceWest) }, "split-brain"},
 		"Ceph 18": {
 			func(w *drtest.World) {
 				w.Model.Edit(func() { w.Model.West.Versions = []string{"ceph version 18.2.7"} })
@@ -299,7 +307,9 @@ func TestRehearsalCanBeFinishedOrEndedAfterAnInterruptionAtEachWrite(t *testing.
 	}{
 		"rehearse, then again": {func(*drtest.World) {}, drtest.RunRehearse, true},
 		"rehearse, then end":   {func(*drtest.World) {}, drtest.RunRehearse, false},
-		"end":                  {func(w *drtest.World) { w.Command().Must(drtest.RunRehearse) }, drtest.EndRehearsal, false},
+		"end": {
+			func(w *drtest.World) { w.Command().Must(drtest.RunRehearse) }, drtest.EndRehearsal, false,
+		},
 		"end, without the namespace": {
 			func(w *drtest.World) {
 				w.Command().Must(drtest.RunRehearse)

@@ -74,7 +74,9 @@ func TestResyncKeepsImagesThatAreStillNeeded(t *testing.T) {
 func TestForgottenNamespaceStopsDisconnectAndANewPeer(t *testing.T) {
 	t.Parallel()
 	drtest.WithEachCeph(t, func(t *testing.T, w *drtest.World) {
-		siteOf := func(s *drtest.Site) *peering.Site { return &peering.Site{Name: s.Name, Client: s.Admin, RBD: s.Call} }
+		siteOf := func(s *drtest.Site) *peering.Site {
+			return &peering.Site{Name: s.Name, Client: s.Admin, RBD: s.Call}
+		}
 		check := func(peer *peering.Site, givenUp ...string) error {
 			return siteOf(w.West).CheckLastCopies(t.Context(), "pool", peer, givenUp)
 		}

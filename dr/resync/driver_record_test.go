@@ -22,7 +22,9 @@ func TestCopyWithoutTheRecordOfTheDriverIsNotProtected(t *testing.T) {
 }
 
 func TestDriverNeverKeepsTheIDOfAnImageThatAResyncHasDiscarded(t *testing.T) {
-	for name, discard := range map[string]drtest.Action{"to the trash": drtest.DiscardEast, "permanently": drtest.DeleteEast} {
+	for name, discard := range map[string]drtest.Action{
+		"to the trash": drtest.DiscardEast, "permanently": drtest.DeleteEast,
+	} {
 		t.Run(name, func(t *testing.T) {
 			for write, isKilled := 1, true; isKilled; write++ {
 				drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -60,7 +62,8 @@ func TestResyncRemovesTheOldIDThatTheDriverStoresWhileItRuns(t *testing.T) {
 
 func TestDriverNeverKeepsTheIDOfADeletedImage(t *testing.T) {
 	for name, lose := range map[string]drtest.Deletion{
-		"from the trash": drtest.DeleteAtRest, "by a copy": drtest.DeleteInATransfer, "from a point": drtest.OverwriteAndDeleteWithoutDelay,
+		"from the trash": drtest.DeleteAtRest, "by a copy": drtest.DeleteInATransfer,
+		"from a point": drtest.OverwriteAndDeleteWithoutDelay,
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

@@ -44,7 +44,8 @@ func TestEveryoneSaysHowToFinishAHalfDeletedImage(t *testing.T) {
 			}
 		}
 		for who, do := range map[string]drtest.Action{
-			"protect": drtest.RunProtect, "unprotect": drtest.RunUnprotect, "failover": drtest.ToEast, "the wrong resync": drtest.DiscardWest,
+			"protect": drtest.RunProtect, "unprotect": drtest.RunUnprotect, "failover": drtest.ToEast,
+			"the wrong resync": drtest.DiscardWest,
 		} {
 			require.ErrorContains(t, do(w.Command()), advice, who)
 		}
@@ -64,8 +65,14 @@ func TestRecordOfAnAbandonedRunDeletesNothing(t *testing.T) {
 		trash   func(*drtest.World)
 		command drtest.Action
 	}{
-		"resync":    {func(w *drtest.World) { w.West.RBD("mirror image resync pool/%s", drtest.ImageOf("a")) }, drtest.DiscardWest},
-		"unprotect": {func(w *drtest.World) { w.East.RBD("mirror image disable pool/%s", drtest.ImageOf("a")) }, drtest.RunUnprotect},
+		"resync": {
+			func(w *drtest.World) { w.West.RBD("mirror image resync pool/%s", drtest.ImageOf("a")) },
+			drtest.DiscardWest,
+		},
+		"unprotect": {
+			func(w *drtest.World) { w.East.RBD("mirror image disable pool/%s", drtest.ImageOf("a")) },
+			drtest.RunUnprotect,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -89,7 +96,8 @@ func TestResyncClearsTheRecordsOfOneInTheOtherDirection(t *testing.T) {
 		interrupt(w, drtest.DeleteEast, 2)
 		w.Command().Must(drtest.DiscardNewerWest)
 		require.Empty(t, deletionRecords(w.East))
-		require.NotContains(t, drtest.Get(w.East, drtest.VolumeNamed("a")).Annotations, v1alpha1.DiscardedImageAnnotation)
+		require.NotContains(t, drtest.Get(w.East, drtest.VolumeNamed("a")).Annotations,
+			v1alpha1.DiscardedImageAnnotation)
 	})
 }
 
@@ -99,7 +107,8 @@ func TestResyncPermanentlyFailsIfTheImageIsAlreadyInTheTrash(t *testing.T) {
 		id := w.East.Image("a").ID
 		interrupt(w, drtest.DiscardEast, 3)
 		time.Sleep(time.Minute)
-		require.ErrorContains(t, drtest.DeleteEast(w.Command()), "with the ID "+id+", and --permanently doesn't delete it")
+		require.ErrorContains(t, drtest.DeleteEast(w.Command()),
+			"with the ID "+id+", and --permanently doesn't delete it")
 		require.Equal(t, []string{id}, w.East.TrashIDs())
 
 		require.NoError(t, w.East.Pool().DeleteCopy(t.Context(), drtest.ImageOf("a"), id))

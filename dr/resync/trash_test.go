@@ -53,10 +53,14 @@ func TestResyncOnlyCountsTheSpaceThatItFrees(t *testing.T) {
 		command drtest.Action
 		want    string
 	}{
-		"the image stays in the trash": {func(*drtest.ModelSite) {}, drtest.DiscardEast, "the new copies need about 1Mi"},
-		"the image is deleted":         {func(*drtest.ModelSite) {}, drtest.DeleteEast, ""},
-		"the pool is full":             {func(s *drtest.ModelSite) { s.Available = 0 }, drtest.DiscardEast, "use --permanently"},
-		"a deletion in a full pool":    {func(s *drtest.ModelSite) { s.Available = 0 }, drtest.DeleteEast, ""},
+		"the image stays in the trash": {
+			func(*drtest.ModelSite) {}, drtest.DiscardEast, "the new copies need about 1Mi",
+		},
+		"the image is deleted": {func(*drtest.ModelSite) {}, drtest.DeleteEast, ""},
+		"the pool is full": {
+			func(s *drtest.ModelSite) { s.Available = 0 }, drtest.DiscardEast, "use --permanently",
+		},
+		"a deletion in a full pool": {func(s *drtest.ModelSite) { s.Available = 0 }, drtest.DeleteEast, ""},
 		"the image has a clone": {
 			func(s *drtest.ModelSite) { s.Images[drtest.ImageOf("a")].Descendants = []string{"pool/clone"} },
 			drtest.DeleteEast, "rbd flatten for each of these images: pool/clone (but not with Ceph 19.2.0",

@@ -177,8 +177,9 @@ func faultsOfObjects() map[string]fault {
 			text: "has no PersistentVolume",
 		},
 		"the primary has lost both objects": {
-			cause: func(a *drtest.Agents) { a.East.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a")) }, state: status.Problem,
-			text: "have both disappeared",
+			cause: func(a *drtest.Agents) { a.East.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a")) },
+			state: status.Problem,
+			text:  "have both disappeared",
 		},
 		"the primary's PV waits for a PVC": {cause: func(a *drtest.Agents) {
 			a.East.Remove(drtest.ClaimNamed("a"))
@@ -197,15 +198,18 @@ func faultsOfObjects() map[string]fault {
 		}, state: status.Problem, text: "has lost its PersistentVolume"},
 		"the standby is marked as released": healed("still considers it released",
 			inWest(func(p pv) { p.Annotations[v1alpha1.ReleasedAnnotation] = "unknown" })),
-		"a hand-made standby PVC can't bind": healed("can't bind", func(a *drtest.Agents) { recreateClaimByHand(a.West) }),
-		"a hand-made primary PVC can't bind": healed("can't bind", func(a *drtest.Agents) { recreateClaimByHand(a.East) }),
+		"a hand-made standby PVC can't bind": healed("can't bind",
+			func(a *drtest.Agents) { recreateClaimByHand(a.West) }),
+		"a hand-made primary PVC can't bind": healed("can't bind",
+			func(a *drtest.Agents) { recreateClaimByHand(a.East) }),
 		"a new PVC shadows the copy": {cause: func(a *drtest.Agents) {
 			a.West.ReplaceClaim()
 			a.West.Label("a", v1alpha1.ProtectLabel, "false")
 		}, state: status.Problem, text: "shadows the mirrored volume"},
 		"the PVC is a hook": {
-			cause: func(a *drtest.Agents) { a.East.Annotate("a", "helm.sh/hook", "pre-install") }, state: status.Problem,
-			text: "helm.sh/hook",
+			cause: func(a *drtest.Agents) { a.East.Annotate("a", "helm.sh/hook", "pre-install") },
+			state: status.Problem,
+			text:  "helm.sh/hook",
 		},
 		"a VolumeReplication manages the primary": {
 			cause: func(a *drtest.Agents) { a.East.AddVolumeReplication("a") }, state: status.Problem,
@@ -267,7 +271,9 @@ func faultsOfTheGuard() map[string]fault {
 			text: notEnforced,
 		},
 		"the binding is gone": {
-			cause: func(a *drtest.Agents) { a.West.Remove(a.West.GuardBinding()) }, state: status.Problem, text: notEnforced,
+			cause: func(a *drtest.Agents) { a.West.Remove(a.West.GuardBinding()) },
+			state: status.Problem,
+			text:  notEnforced,
 		},
 		"the binding only warns": {cause: func(a *drtest.Agents) {
 			binding := drtest.Get(a.West, a.West.GuardBinding())
@@ -290,8 +296,9 @@ func faultsOfTheGuard() map[string]fault {
 			},
 		},
 		"the policy is gone, and the agent has stopped": {
-			cause: func(a *drtest.Agents) { a.West.Remove(drtest.GuardPolicy()); stop(a.OfWest) }, state: status.Problem,
-			text: notEnforced,
+			cause: func(a *drtest.Agents) { a.West.Remove(drtest.GuardPolicy()); stop(a.OfWest) },
+			state: status.Problem,
+			text:  notEnforced,
 			differences: map[string]difference{
 				eastsAgent: {status.Unknown, "it only knows west's objects from the agent there", volume.Objects},
 			},
@@ -422,7 +429,8 @@ func faultsOfEncryption() map[string]fault {
 		}
 		return func(a *drtest.Agents) { a.Model.Edit(func() { in(a.Model).Transport = transport }) }
 	}
-	east, west := func(m *drtest.Model) *drtest.ModelSite { return m.East }, func(m *drtest.Model) *drtest.ModelSite { return m.West }
+	east := func(m *drtest.Model) *drtest.ModelSite { return m.East }
+	west := func(m *drtest.Model) *drtest.ModelSite { return m.West }
 	return map[string]fault{
 		"the mirror is encrypted":      {cause: with(east, rbd.Daemon{}, "secure"), state: status.Protected},
 		"the admin wants clear text":   {cause: with(east, rbd.Daemon{}, "crc secure"), state: status.Protected},
@@ -457,7 +465,8 @@ func faultsOfNewClaims() map[string]fault {
 	unbound := unprotected("not bound", func(a *drtest.Agents) { a.East.Add(drtest.ClaimNamed("new")) })
 	unbound.differences[eastsAgent] = difference{status.Pending, "it protects the PVC when that is bound", ""}
 	return map[string]fault{
-		"CephFS beside a protected PVC": unprotected("CephFS", func(a *drtest.Agents) { a.East.ProvisionCephFS("new") }),
+		"CephFS beside a protected PVC": unprotected("CephFS",
+			func(a *drtest.Agents) { a.East.ProvisionCephFS("new") }),
 		"CephFS without neighbors": unprotected("CephFS",
 			inLabeledNamespace(func(c csi) { c.Driver = "east.cephfs.csi.ceph.com" })),
 		"a RADOS namespace without neighbors": unprotected("", inLabeledNamespace(func(c csi) {
@@ -614,7 +623,9 @@ func TestNobodyCallsACopyEqualThatMayHaveBeenDamagedSince(t *testing.T) {
 			func(a *drtest.Agents) { stop(a.OfWest); a.RestartMirrorPod() }, volume.Outdated,
 		},
 		"the result is from the future": {func(a *drtest.Agents) {
-			inBothClusters(func(s *drtest.Site) { a.RecordVerification(s, volume.Equal, time.Now().Add(48*time.Hour)) })(a)
+			inBothClusters(func(s *drtest.Site) {
+				a.RecordVerification(s, volume.Equal, time.Now().Add(48*time.Hour))
+			})(a)
 		}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

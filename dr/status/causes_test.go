@@ -126,7 +126,9 @@ func TestFirstCopyDoesNotStayPendingWithoutAMirrorDaemon(t *testing.T) {
 		after time.Duration
 		want  string
 	}{
-		"west's agent sees that it has no pod": {func(a *drtest.Agents) { a.West.ScaleMirrorToZero() }, 0, "it has no pod"},
+		"west's agent sees that it has no pod": {
+			func(a *drtest.Agents) { a.West.ScaleMirrorToZero() }, 0, "it has no pod",
+		},
 		"its pod looks healthy": {
 			func(a *drtest.Agents) { require.NoError(a.T, a.West.StopMirror(a.T.Context())) }, 5 * time.Minute,
 			"hasn't reported on the copy",
@@ -145,7 +147,8 @@ func TestFirstCopyDoesNotStayPendingWithoutAMirrorDaemon(t *testing.T) {
 					require.Equal(t, status.Problem, s.State, who)
 				}
 				require.Contains(t, drtest.Encode(a.OfEast.Status("a").Problems), c.want)
-				require.Equal(t, c.after == 0, strings.Contains(drtest.Encode(w.Command().Status()["a"]), "it has no pod"))
+				require.Equal(t, c.after == 0,
+					strings.Contains(drtest.Encode(w.Command().Status()["a"]), "it has no pod"))
 			})
 		})
 	}
@@ -224,8 +227,9 @@ func TestDeletedPrimaryImageComesFirst(t *testing.T) {
 					messages[who] = s.Problems[0]
 				}
 				for who, do := range map[string]drtest.Action{
-					"protect": drtest.RunProtect, "verify": drtest.RunVerify, "failover": drtest.ToWest, "unprotect": drtest.RunUnprotect,
-					"rehearse": drtest.RunRehearse, "resync": drtest.DiscardWest,
+					"protect": drtest.RunProtect, "verify": drtest.RunVerify, "failover": drtest.ToWest,
+					"unprotect": drtest.RunUnprotect,
+					"rehearse":  drtest.RunRehearse, "resync": drtest.DiscardWest,
 				} {
 					err := do(w.Command())
 					require.Error(t, err, who)
@@ -265,7 +269,9 @@ func TestCopyThatOutlivesItsPrimaryImageCanBePromoted(t *testing.T) {
 		for who, s := range a.Statuses("a") {
 			require.Contains(t, s.Problems[0], advice, who)
 		}
-		for who, do := range map[string]drtest.Action{"protect": drtest.RunProtect, "verify": drtest.RunVerify, "failover": drtest.ToWest} {
+		for who, do := range map[string]drtest.Action{
+			"protect": drtest.RunProtect, "verify": drtest.RunVerify, "failover": drtest.ToWest,
+		} {
 			require.ErrorContains(t, do(w.Command()), advice, who)
 		}
 		w.Command().Must(drtest.ForceWest)

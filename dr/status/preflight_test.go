@@ -32,7 +32,8 @@ func TestAgentThatNeedsAnotherImageSaysSo(t *testing.T) {
 		w.Model.Edit(func() { w.Model.West.Missing = []string{"IoCtx::mapext"} })
 		a := w.WithVolumes("a").StartAgents()
 		a.Await("a", status.Protected)
-		require.Equal(t, 1, strings.Count(a.OfWest.Command.Output(), "the image of the volume agent lacks IoCtx::mapext"))
+		require.Equal(t, 1,
+			strings.Count(a.OfWest.Command.Output(), "the image of the volume agent lacks IoCtx::mapext"))
 		require.Contains(t, drtest.Encode(w.Command().Status()["a"].Warnings),
 			"the image of the volume agent in west lacks IoCtx::mapext")
 	})

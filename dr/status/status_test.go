@@ -78,8 +78,10 @@ func TestStatus(t *testing.T) {
 		state  status.State
 		want   string
 	}{
-		"two intervals old":  {func(*drtest.World) { time.Sleep(10 * time.Minute) }, status.Protected, ""},
-		"four intervals old": {func(*drtest.World) { time.Sleep(20 * time.Minute) }, status.Problem, "should arrive every 5m"},
+		"two intervals old": {func(*drtest.World) { time.Sleep(10 * time.Minute) }, status.Protected, ""},
+		"four intervals old": {
+			func(*drtest.World) { time.Sleep(20 * time.Minute) }, status.Problem, "should arrive every 5m",
+		},
 		"no schedule": {
 			func(w *drtest.World) {
 				w.East.RBD("mirror snapshot schedule remove --pool=pool --image=%s", drtest.ImageOf("a"))

@@ -49,7 +49,8 @@ func TestPruneOnlyDeletesReleasedVolumes(t *testing.T) {
 		require.Contains(t, c.Must(drtest.RunPrune), "old: its PVC in east was deleted at")
 		require.Len(t, c.Questions, 1)
 		for _, s := range []*drtest.Site{w.East, w.West} {
-			require.False(t, s.Image("old").Exists() || s.Has(drtest.VolumeNamed("old")) || s.Has(drtest.ClaimNamed("old")), s.Name)
+			require.False(t,
+				s.Image("old").Exists() || s.Has(drtest.VolumeNamed("old")) || s.Has(drtest.ClaimNamed("old")), s.Name)
 			require.Empty(t, s.Records("old"))
 			for _, name := range []string{"used", "standby-deleted"} {
 				drtest.RequireData(t, w.East.Read(name), s.Read(name), name)
@@ -109,11 +110,14 @@ func TestPruneRefuses(t *testing.T) {
 			}, "it isn't released",
 		},
 		"a VolumeSnapshot": {
-			inModel(func(m *drtest.Model) { m.East.Images[drtest.ImageOf("a")].Descendants = []string{"pool/csi-snap-1"} }),
+			inModel(func(m *drtest.Model) {
+				m.East.Images[drtest.ImageOf("a")].Descendants = []string{"pool/csi-snap-1"}
+			}),
 			"pool/csi-snap-1",
 		},
 		"a split-brain": {
-			func(c *drtest.Command) { c.World.Command().WithReleased(failover.MoveReleased).Must(drtest.ForceWest) }, "split-brain",
+			func(c *drtest.Command) { c.World.Command().WithReleased(failover.MoveReleased).Must(drtest.ForceWest) },
+			"split-brain",
 		},
 		"a PVC that comes back during the question": {
 			func(c *drtest.Command) {

@@ -89,7 +89,10 @@ func TestInterruptedDeletionIsForgottenOnceTheUserWantsTheTrash(t *testing.T) {
 		interrupted, again drtest.Action
 		site               func(*drtest.World) *drtest.Site
 	}{
-		"resync": {drtest.SplitBrain, 2, drtest.DeleteEast, drtest.DiscardEast, func(w *drtest.World) *drtest.Site { return w.East }},
+		"resync": {
+			drtest.SplitBrain, 2, drtest.DeleteEast, drtest.DiscardEast,
+			func(w *drtest.World) *drtest.Site { return w.East },
+		},
 		"unprotect": {
 			func(w *drtest.World) { w.West.SetDeleteDelay(0) }, 1, drtest.RunUnprotect, drtest.RunUnprotect,
 			func(w *drtest.World) *drtest.Site { return w.West },
@@ -149,7 +152,8 @@ func TestStatusGivesNoTimeForACopyThatCephWillNotDelete(t *testing.T) {
 			func(*drtest.ModelSite) {}, status.HeldByClones,
 		},
 		"the pool no longer receives": {
-			func(*drtest.ModelSite) {}, func(s *drtest.ModelSite) { s.Direction = rbd.OnlySends }, status.HeldByMissingPeer,
+			func(*drtest.ModelSite) {}, func(s *drtest.ModelSite) { s.Direction = rbd.OnlySends },
+			status.HeldByMissingPeer,
 		},
 		"rbd-mirror isn't running": {
 			func(s *drtest.ModelSite) { s.Delay.Seconds = 60 }, func(s *drtest.ModelSite) { s.IsMirrorStopped = true },

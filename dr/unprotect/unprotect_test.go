@@ -115,10 +115,12 @@ func TestUnprotectRefuses(t *testing.T) {
 		"a split-brain":      {drtest.SplitBrain, "split-brain"},
 		"while east is down": {func(w *drtest.World) { w.Disaster() }, "no route to host"},
 		"a half-finished failover": {
-			func(w *drtest.World) { w.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a")) }, "primary in neither",
+			func(w *drtest.World) { w.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a")) },
+			"primary in neither",
 		},
 		"the last copy": {
-			func(w *drtest.World) { w.Model.Edit(func() { delete(w.Model.East.Images, drtest.ImageOf("a")) }) }, "is gone from east",
+			func(w *drtest.World) { w.Model.Edit(func() { delete(w.Model.East.Images, drtest.ImageOf("a")) }) },
+			"is gone from east",
 		},
 		"a pod waits for the copy": {func(w *drtest.World) {
 			w.West.Apply(`{apiVersion: v1, kind: Pod, metadata: {name: app, namespace: shop},
@@ -151,7 +153,8 @@ func TestUnprotectLeavesOtherDataOfTheSameName(t *testing.T) {
 				w.Command().Must(drtest.RunUnprotect)
 				other := &corev1.PersistentVolume{}
 				other.Name = drtest.Get(w.West, drtest.ClaimNamed("a")).Spec.VolumeName
-				require.NotEqual(t, drtest.ImageOf("a"), drtest.Get(w.West, other).Spec.CSI.VolumeAttributes["imageName"])
+				require.NotEqual(t, drtest.ImageOf("a"),
+					drtest.Get(w.West, other).Spec.CSI.VolumeAttributes["imageName"])
 				require.False(t, w.West.Image("a").Exists())
 			})
 		})

@@ -22,7 +22,8 @@ import (
 // fill gives all four objects of an image with LargeObjects the same label.
 func fill(s *drtest.Site, name, label string, isLate bool) drtest.Content {
 	s.T.Helper()
-	require.NoError(s.T, s.WriteObjects(s.T.Context(), drtest.ImageOf(name), slices.Repeat([]*string{&label}, 4), isLate))
+	require.NoError(s.T,
+		s.WriteObjects(s.T.Context(), drtest.ImageOf(name), slices.Repeat([]*string{&label}, 4), isLate))
 	return slices.Repeat(drtest.Content{label}, 4)
 }
 
@@ -145,7 +146,8 @@ func TestVerifyComparesWhatACloneInheritsFromItsParent(t *testing.T) {
 		w.WithVolumes("golden", "a").East.RBD("snap create pool/%s@s", drtest.ImageOf("golden"))
 		w.Command("golden").Must(drtest.ProtectEvery("1d"))
 		w.East.RBD("rm --no-progress pool/%s", drtest.ImageOf("a"))
-		w.East.RBD("clone --rbd-default-clone-format=2 pool/%s@s pool/%s", drtest.ImageOf("golden"), drtest.ImageOf("a"))
+		w.East.RBD("clone --rbd-default-clone-format=2 pool/%s@s pool/%s", drtest.ImageOf("golden"),
+			drtest.ImageOf("a"))
 		w.Command("a").Must(drtest.ProtectEvery("1d"))
 		require.NotNil(t, w.West.Image("a").Parent)
 		w.Command("a").Must(drtest.RunVerify)

@@ -5,9 +5,7 @@ package verify_test
 import (
 	"bytes"
 	"maps"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,15 +16,7 @@ import (
 // withBlueStore is like WithRealCeph, for a test that depends on the holes inside of objects.
 func withBlueStore(t *testing.T, test func(*testing.T, *drtest.World)) {
 	t.Helper()
-	if len(drtest.RealReleases) == 0 {
-		t.Skip("it needs real Ceph: run make e2e-volumes")
-	}
-	for release := range strings.FieldsSeq(os.Getenv("ROOK_CLUSTERSET_CEPH")) {
-		t.Run("Ceph "+release, func(t *testing.T) {
-			t.Parallel()
-			test(t, drtest.StartBlueStore(t, release))
-		})
-	}
+	drtest.ForEachRelease(t, func(t *testing.T, release string) { test(t, drtest.StartBlueStore(t, release)) })
 }
 
 func TestRepairTellsHolesFromZerosInOneObject(t *testing.T) {
@@ -37,7 +27,9 @@ func TestRepairTellsHolesFromZerosInOneObject(t *testing.T) {
 	}
 	withBlueStore(t, func(t *testing.T, w *drtest.World) {
 		drtest.Together(t, slices.Sorted(maps.Keys(layouts)), func(name string) {
-			export := func(s *drtest.Site) []byte { return s.RBD("export --no-progress pool/%s -", drtest.ImageOf(name)) }
+			export := func(s *drtest.Site) []byte {
+				return s.RBD("export --no-progress pool/%s -", drtest.ImageOf(name))
+			}
 			w.East.Provision(name, name, layouts[name]...)
 			objects := w.East.Image(name).StripeCount
 			data := slices.Repeat([]*string{new("old")}, objects)

@@ -42,21 +42,30 @@ func findAndRepairEachKindOfDamage(t *testing.T, size string) {
 		"healthy":      {cause: func(*drtest.World, string) {}, want: volume.Equal},
 		"zeroed-block": {isBlock: true, cause: (*drtest.World).Trim, want: volume.Different},
 		"trimmed":      {cause: (*drtest.World).Trim, want: volume.Equal},
-		"delayed-write": {flags: drtest.OnlyLayering, want: volume.Different, cause: func(w *drtest.World, name string) {
-			w.WriteDelayed(name, "delayed")
-			w.Mirror(w.East, w.West, name)
-		}},
+		"delayed-write": {
+			flags: drtest.OnlyLayering,
+			want:  volume.Different,
+			cause: func(w *drtest.World, name string) {
+				w.WriteDelayed(name, "delayed")
+				w.Mirror(w.East, w.West, name)
+			},
+		},
 		"striped": {
 			flags: []string{"--stripe-unit=1024", "--stripe-count=3", "--data-pool=data"},
 			cause: (*drtest.World).Spoil, want: volume.Different,
 		},
-		"rolled-back": {isBlock: true, needsRealCeph: true, want: volume.Different, cause: func(w *drtest.World, name string) {
-			w.East.RBD("snap create pool/%s@before", drtest.ImageOf(name))
-			w.East.Write(name, "second")
-			w.Mirror(w.East, w.West, name)
-			w.East.RBD("snap rollback --no-progress pool/%s@before", drtest.ImageOf(name))
-			w.Mirror(w.East, w.West, name)
-		}},
+		"rolled-back": {
+			isBlock:       true,
+			needsRealCeph: true,
+			want:          volume.Different,
+			cause: func(w *drtest.World, name string) {
+				w.East.RBD("snap create pool/%s@before", drtest.ImageOf(name))
+				w.East.Write(name, "second")
+				w.Mirror(w.East, w.West, name)
+				w.East.RBD("snap rollback --no-progress pool/%s@before", drtest.ImageOf(name))
+				w.Mirror(w.East, w.West, name)
+			},
+		},
 		"shrunk-and-grown": {
 			isBlock: true, needsRealCeph: true, want: volume.Different,
 			cause: func(w *drtest.World, name string) {
@@ -65,12 +74,17 @@ func findAndRepairEachKindOfDamage(t *testing.T, size string) {
 				w.Mirror(w.East, w.West, name)
 			},
 		},
-		"sparsified": {isBlock: true, needsRealCeph: true, want: volume.Different, cause: func(w *drtest.World, name string) {
-			zeros := slices.Repeat([]*string{new("")}, 8)
-			require.NoError(w.T, w.East.WriteObjects(w.T.Context(), drtest.ImageOf(name), zeros, false))
-			w.East.RBD("sparsify --no-progress pool/%s", drtest.ImageOf(name))
-			w.Mirror(w.East, w.West, name)
-		}},
+		"sparsified": {
+			isBlock:       true,
+			needsRealCeph: true,
+			want:          volume.Different,
+			cause: func(w *drtest.World, name string) {
+				zeros := slices.Repeat([]*string{new("")}, 8)
+				require.NoError(w.T, w.East.WriteObjects(w.T.Context(), drtest.ImageOf(name), zeros, false))
+				w.East.RBD("sparsify --no-progress pool/%s", drtest.ImageOf(name))
+				w.Mirror(w.East, w.West, name)
+			},
+		},
 	}
 	drtest.WithEachCeph(t, func(t *testing.T, w *drtest.World) {
 		w.East.ImageFlags = []string{size}
@@ -181,7 +195,8 @@ func TestVerifyNeverCallsEqualWhatItHasNotCompared(t *testing.T) {
 			}
 		}, "split-brain"},
 		"no image is primary": {
-			func(c *drtest.Command) { c.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a")) }, "primary in neither",
+			func(c *drtest.Command) { c.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a")) },
+			"primary in neither",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -264,11 +279,15 @@ func TestRepairRefuses(t *testing.T) {
 		prepare func(*drtest.World)
 		want    string
 	}{
-		"east is nearly full": {func(w *drtest.World) { w.Model.Edit(func() { w.Model.East.Available = 100 }) }, "in east"},
-		"west is nearly full": {func(w *drtest.World) { w.Model.Edit(func() { w.Model.West.Available = 100 }) }, "in west"},
-		"a clone in use":      {inModel(func(i *drtest.ModelImage) { i.Parent = &rbd.Parent{} }), "a clone can only"},
-		"a striped image":     {inModel(func(i *drtest.ModelImage) { i.StripeCount = 2 }), "a striped image can only"},
-		"a data pool":         {inModel(func(i *drtest.ModelImage) { i.DataPool = "data" }), "data pool can only"},
+		"east is nearly full": {
+			func(w *drtest.World) { w.Model.Edit(func() { w.Model.East.Available = 100 }) }, "in east",
+		},
+		"west is nearly full": {
+			func(w *drtest.World) { w.Model.Edit(func() { w.Model.West.Available = 100 }) }, "in west",
+		},
+		"a clone in use":  {inModel(func(i *drtest.ModelImage) { i.Parent = &rbd.Parent{} }), "a clone can only"},
+		"a striped image": {inModel(func(i *drtest.ModelImage) { i.StripeCount = 2 }), "a striped image can only"},
+		"a data pool":     {inModel(func(i *drtest.ModelImage) { i.DataPool = "data" }), "data pool can only"},
 		"the node holds the lock for good": {func(w *drtest.World) {
 			w.East.EditVolume("a", func(pv *corev1.PersistentVolume) {
 				pv.Spec.CSI.VolumeAttributes["mapOptions"] = "krbd:notrim,exclusive"
@@ -279,7 +298,9 @@ func TestRepairRefuses(t *testing.T) {
 				pv.Spec.CSI.VolumeAttributes["mounter"] = "rbd-nbd"
 			})
 		}, "rbd-nbd can only"},
-		"the node stays away": {func(w *drtest.World) { w.SetNodeReady(corev1.ConditionUnknown) }, "n1 in east uses it"},
+		"the node stays away": {
+			func(w *drtest.World) { w.SetNodeReady(corev1.ConditionUnknown) }, "n1 in east uses it",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -407,6 +428,7 @@ func TestRepairSucceedsWhileTheFileSystemTrimsOtherRanges(t *testing.T) {
 		}
 		c.Must(drtest.RepairWithFill)
 		w.Disaster()
-		require.Contains(t, w.Command().Must(drtest.ForceWest), "the only difference was that the copy has old data in 16Ki")
+		require.Contains(t, w.Command().Must(drtest.ForceWest),
+			"the only difference was that the copy has old data in 16Ki")
 	})
 }

@@ -43,7 +43,8 @@ func TestZerosAreDamageUnlessTrimmingExplainsThem(t *testing.T) {
 		for _, name := range names {
 			w.East.Provision(name, name, drtest.OnlyLayering...)
 			setMapOptions(w.East, name, kinds[name].mapOptions)
-			require.NoError(t, w.East.WriteObjects(t.Context(), drtest.ImageOf(name), slices.Repeat([]*string{new("old")}, 9), false))
+			require.NoError(t,
+				w.East.WriteObjects(t.Context(), drtest.ImageOf(name), slices.Repeat([]*string{new("old")}, 9), false))
 		}
 		drtest.Together(t, names, func(name string) {
 			w.Command(name).Must(drtest.ProtectEvery("1d"))

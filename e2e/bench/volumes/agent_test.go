@@ -4,8 +4,6 @@ package volumes
 
 import (
 	"fmt"
-	"os"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -21,15 +19,10 @@ import (
 )
 
 // BenchmarkManyVolumes measures a round of the agent beside volume status -A, with 200 protected volumes. The CPU time
-// is that of this process and of the scripts in both Ceph clusters, without Ceph's daemons. e2e/README.md
-// has the command.
+// is that of this process and of the scripts in both Ceph clusters, without Ceph's daemons.
+// e2e/bench/README.md has the command.
 func BenchmarkManyVolumes(b *testing.B) {
-	release := os.Getenv("ROOK_CLUSTERSET_CEPH")
-	if len(strings.Fields(release)) != 1 {
-		b.Skip("needs root: set ROOK_CLUSTERSET_CEPH to one release of Ceph, such as 20")
-	}
-	east, west, between := drtest.RealReleases["Ceph "+release](b)
-	w := drtest.NewWorld(b, east, west, between)
+	w := drtest.StartRelease(b, drtest.CloningRelease())
 	const count = 200
 	for i := range count {
 		w.East.Provision(fmt.Sprint("v", i), fmt.Sprint("v", i))

@@ -21,12 +21,8 @@ var concurrencies = []int{1, 2, 4, 10}
 
 func startWithDefaults(b *testing.B) (*drtest.World, *plainceph.Pair) {
 	b.Helper()
-	drtest.RequireRelease(b, "20")
-	pair, err := plainceph.StartWithDefaults(b.Context(), "20")
-	require.NoError(b, err)
-	b.Cleanup(pair.Stop)
-	return drtest.NewWorld(b, drtest.RealCeph{Site: pair.East, Session: rbd.NewSession(pair.East.Stream)},
-		drtest.RealCeph{Site: pair.West, Session: rbd.NewSession(pair.West.Stream)}, pair), pair
+	drtest.RequireRelease(b, drtest.CloningRelease())
+	return drtest.StartPair(b, plainceph.StartWithDefaults, drtest.CloningRelease())
 }
 
 func setConcurrency(s *drtest.Site, objects int) {
@@ -79,7 +75,8 @@ func measurePause(b *testing.B, concurrency, transfers int) {
 	failures := 0
 	for began := time.Now(); len(pauses) < 2 || time.Since(began) < 40*time.Second; {
 		pauses = append(pauses, longestPauseDuring(c, func() {
-			_, err := w.East.Run(b.Context(), nil, "rbd", "mirror", "image", "snapshot", "pool/"+drtest.ImageOf("small"))
+			_, err := w.East.Run(b.Context(), nil, "rbd", "mirror", "image", "snapshot",
+				"pool/"+drtest.ImageOf("small"))
 			if err != nil {
 				require.ErrorContains(b, err, "timed out")
 				failures++

@@ -29,16 +29,16 @@ var changeAllScript string
 type change struct{ seed, offset, length int }
 
 // BenchmarkTransferWithPoints compares a transfer of 20 volumes that have 24 points each with the same transfer in a
-// second pair of clusters without points. e2e/README.md has the command.
+// second pair of clusters without points. e2e/bench/README.md has the command.
 func BenchmarkTransferWithPoints(b *testing.B) {
-	drtest.RequireRelease(b, "20")
+	release := drtest.CloningRelease()
 	const volumeCount, pointCount, maxRatio = 20, 24, 1.2
-	const wholeObject, part = 4 << 20, 128 << 10
+	const wholeObject, piece = 4 << 20, 128 << 10
 	var names []string
 	for i := range volumeCount {
 		names = append(names, fmt.Sprint("v", i))
 	}
-	with, without := drtest.StartBlueStore(b, "20"), drtest.StartBlueStore(b, "20")
+	with, without := drtest.StartBlueStore(b, release), drtest.StartBlueStore(b, release)
 	drtest.Together(b, []*drtest.World{with, without}, func(w *drtest.World) {
 		require.NoError(b, w.West.Ceph.(drtest.RealCeph).UseDefaultConcurrency(b.Context()))
 		for _, name := range names {
@@ -50,16 +50,16 @@ func BenchmarkTransferWithPoints(b *testing.B) {
 	seed := 0
 	for i := range pointCount {
 		seed++
-		next := change{seed, i * part, part}
+		next := change{seed, i * piece, piece}
 		changeAll(without.East, next, false)
 		timeTransfer(with, next)
 		drtest.Together(b, names, func(name string) { takePoint(with.West, name) })
 	}
 	require.Len(b, with.West.PointsOf(names[0]).Finished(), pointCount)
 	// After this, both pairs have the same data in west, and have nothing left to do.
-	drtest.Together(b, []*drtest.World{with, without}, func(w *drtest.World) { timeTransfer(w, change{length: part}) })
+	drtest.Together(b, []*drtest.World{with, without}, func(w *drtest.World) { timeTransfer(w, change{length: piece}) })
 
-	for _, length := range []int{part, wholeObject} {
+	for _, length := range []int{piece, wholeObject} {
 		b.Run(volume.FormatBytes(int64(length))+" of each object", func(b *testing.B) {
 			times := map[*drtest.World][]time.Duration{}
 			order := []*drtest.World{with, without}

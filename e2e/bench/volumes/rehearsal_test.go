@@ -3,7 +3,6 @@
 package volumes
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -11,13 +10,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 )
 
-// BenchmarkRehearsal measures how long it takes to create the rehearsal of a small and of a large volume.
+// BenchmarkRehearsal measures how long it takes to create the rehearsal of a small and of a large volume. It
+// needs 10 GiB of memory.
 func BenchmarkRehearsal(b *testing.B) {
-	if os.Getenv("ROOK_CLUSTERSET_CEPH") != "20" {
-		b.Skip("needs root and 10 GiB of memory: set ROOK_CLUSTERSET_CEPH to 20")
-	}
-	east, west, between := drtest.RealReleases["Ceph 20"](b)
-	w := drtest.NewWorld(b, east, west, between)
+	w := drtest.StartRelease(b, drtest.CloningRelease())
 	for _, size := range []string{"64M", "4G"} {
 		name := strings.ToLower("of-" + size)
 		w.East.Provision(name, name, "--size="+size, "--object-size=4M")

@@ -1,5 +1,6 @@
 //go:build linux
 
+// Package disaster is `make demo-disaster`, which loses a site and gets its data back.
 package disaster
 
 import (
@@ -40,6 +41,8 @@ func TestDisasterDemo(t *testing.T) {
 		"rbd-mirror, and the plugin is real too. Rook, the CSI driver and Kubernetes' controllers are simulated,",
 		"and the site command plays the application and the network.")
 	d := startDemo(t)
+	// The commands also have to end if a Ceph daemon dies.
+	context.AfterFunc(d.T.Context(), stop)
 
 	say("1. An application in east writes to the PVC shop/data, and you protect that PVC.")
 	d.run(ctx, `site write east "`+monday+`"`)

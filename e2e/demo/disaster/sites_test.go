@@ -38,10 +38,7 @@ type demo struct {
 // startDemo returns two sites, of which east has the empty PVC shop/data.
 func startDemo(t *testing.T) *demo {
 	t.Helper()
-	// Ceph 18 comes from a stable release of Debian, whose packages don't change under a newcomer's feet.
-	d := &demo{Sites: pluginsites.Start(t, func(ctx context.Context, _ string) (*plainceph.Pair, error) {
-		return plainceph.Start(ctx, "18")
-	})}
+	d := &demo{Sites: pluginsites.Start(t, plainceph.Start)}
 	d.dir = filepath.Dir(d.Kubeconfig)
 	d.AllowsFailures.Store(true)
 	for _, s := range []*drtest.Site{d.East, d.West} {

@@ -13,11 +13,11 @@ import (
 )
 
 // BenchmarkSnapshotOfAnIdleImage measures what it costs to mirror 4 KiB of new data in an image of 256 GiB that has
-// 256 MiB of data. e2e/README.md has the command.
+// 256 MiB of data. e2e/bench/README.md has the command.
 func BenchmarkSnapshotOfAnIdleImage(b *testing.B) {
 	releases := strings.Fields(os.Getenv("ROOK_CLUSTERSET_CEPH"))
 	if len(releases) == 0 {
-		b.Skip("needs root: set ROOK_CLUSTERSET_CEPH to releases of Ceph, such as 20")
+		b.Skip("needs root: set ROOK_CLUSTERSET_CEPH to releases of Ceph, such as newest")
 	}
 	for _, release := range releases {
 		for name, features := range map[string]string{

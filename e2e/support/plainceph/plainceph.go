@@ -47,10 +47,18 @@ type Site struct {
 }
 
 // Pair is two sites and the link between them.
-type Pair struct{ East, West *Site }
+type Pair struct {
+	East, West *Site
+
+	deaths chan error
+}
+
+// Deaths receives an error when the mon, the mgr or the OSD of a site has been gone for about ten seconds. All other
+// programs of that site then end too. rbd-mirror doesn't count, because it starts again.
+func (p *Pair) Deaths() <-chan error { return p.deaths }
 
 // Start returns when the sites are peers. release is one of assets.CephRelease. It can be followed by a plus sign and
-// the release for UseClient, as in 18+20. The caller has to call Stop, unless Start fails.
+// the release for UseClient, as in 18+newest. The caller has to call Stop, unless Start fails.
 func Start(ctx context.Context, release string) (*Pair, error) {
 	return startPair(ctx, release, "memstore")
 }
@@ -74,8 +82,9 @@ func startPair(ctx context.Context, release, store string) (*Pair, error) {
 		return nil, err
 	}
 	p := &Pair{East: &Site{name: "east", address: "192.0.2.1"}, West: &Site{name: "west", address: "192.0.2.2"}}
+	p.deaths = make(chan error, 2)
 	root := filepath.Join(dir, "ceph-root")
-	err = errors.Join(p.East.start(ctx, root, store), p.West.start(ctx, root, store))
+	err = errors.Join(p.East.start(ctx, root, store, p.deaths), p.West.start(ctx, root, store, p.deaths))
 	if err == nil {
 		err = p.connect(ctx)
 	}
@@ -89,7 +98,7 @@ func startPair(ctx context.Context, release, store string) (*Pair, error) {
 	return p, nil
 }
 
-func (s *Site) start(ctx context.Context, root, store string) error {
+func (s *Site) start(ctx context.Context, root, store string, deaths chan<- error) error {
 	cmd := exec.CommandContext(ctx, "bash", "-c", siteScript, "site", root, s.name, s.address, store)
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWPID, Unshareflags: syscall.CLONE_NEWNS,
@@ -104,10 +113,18 @@ func (s *Site) start(ctx context.Context, root, store string) error {
 	if err != nil {
 		return fmt.Errorf("start Ceph in %s: %w", s.name, err)
 	}
-	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
+	lines := bufio.NewReader(out)
+	if _, err := lines.ReadString('\n'); err != nil {
 		return fmt.Errorf("start Ceph in %s: %w: %s", s.name, errors.Join(err, cmd.Wait()), &log)
 	}
 	s.init, s.root = cmd, root
+	go func() {
+		// The only line after "ready" is the name of a daemon that has died.
+		if daemon, err := lines.ReadString('\n'); err == nil {
+			deaths <- fmt.Errorf("%s has died in %s", strings.TrimSpace(daemon), s.name)
+			_ = cmd.Process.Kill()
+		}
+	}()
 	return nil
 }
 

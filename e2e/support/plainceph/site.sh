@@ -71,6 +71,18 @@ CONF
 } >&2
 touch /run/rbd-mirror.stopped
 echo ready
+# Without one of these daemons, clients would wait for ever. A test has ten seconds to start a daemon again.
+report_death() {
+	local daemon
+	local -A misses
+	while sleep 2; do
+		for daemon in ceph-mon ceph-mgr ceph-osd; do
+			if pidof "$daemon" >/dev/null; then misses[$daemon]=0; else misses[$daemon]=$((${misses[$daemon]:-0} + 1)); fi
+			if [ "${misses[$daemon]}" -gt 5 ]; then echo "$daemon" && return; fi
+		done
+	done
+}
+report_death </dev/null &
 # Like a Deployment, this starts the mirror daemon again when it ends. It copies all images at once, one object of each
 # at a time, so that a test can interrupt many copies together.
 while true; do

@@ -28,8 +28,8 @@ import (
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
 
@@ -48,15 +48,13 @@ type Sites struct {
 }
 
 // Start starts Ceph with the given function of package plainceph, and then the API servers.
-func Start(t *testing.T, start func(context.Context, string) (*plainceph.Pair, error)) *Sites {
+func Start(t *testing.T, start drtest.Starter) *Sites {
 	t.Helper()
-	pair, err := start(t.Context(), "20")
-	require.NoError(t, err)
-	t.Cleanup(pair.Stop)
-	east, west := *pair.East, *pair.West
+	world, pair := drtest.StartPair(t, start, assets.NewestCeph)
+	// The test gets copies of the sites, so that a memory limit on a toolbox doesn't apply to it.
+	world.East.Ceph, world.West.Ceph = drtest.NewRealCeph(new(*pair.East)), drtest.NewRealCeph(new(*pair.West))
 	w := &Sites{
-		World: drtest.NewWorld(t, drtest.RealCeph{Site: &east, Session: rbd.NewSession(east.Stream)}, drtest.RealCeph{Site: &west, Session: rbd.NewSession(west.Stream)},
-			pair),
+		World:      world,
 		Toolboxes:  []*plainceph.Site{pair.East, pair.West},
 		Kubeconfig: filepath.Join(t.TempDir(), "kubeconfig"),
 	}
