@@ -89,7 +89,7 @@ func (s *Site) ChangeMap(name, verb string, number int) {
 	s.T.Helper()
 	model, isModel := s.Ceph.(*ModelSite)
 	if !isModel {
-		_, err := s.Ceph.(scriptedClient).client(s.T.Context(), verb, ImageOf(name), number)
+		_, err := s.Ceph.(scriptedClient).Client(s.T.Context(), verb, ImageOf(name), number)
 		require.NoError(s.T, err)
 		return
 	}
@@ -108,7 +108,7 @@ func (s *Site) ReadAsPod(name string) Content {
 	data := s.Read(name)
 	model, isModel := s.Ceph.(*ModelSite)
 	if !isModel {
-		out, err := s.Ceph.(scriptedClient).client(s.T.Context(), "read-with-lock", ImageOf(name), nil)
+		out, err := s.Ceph.(scriptedClient).Client(s.T.Context(), "read-with-lock", ImageOf(name), nil)
 		require.NoError(s.T, err)
 		require.NoError(s.T, json.Unmarshal(out, &data))
 		return data
@@ -171,7 +171,7 @@ func (w *World) Trim(name string) {
 	if w.Model != nil {
 		w.Model.Edit(func() { clear(w.Model.East.Images[ImageOf(name)].Head[:8]) })
 	} else {
-		_, err := w.East.Ceph.(scriptedClient).client(w.T.Context(), "trim", ImageOf(name), nil)
+		_, err := w.East.Ceph.(scriptedClient).Client(w.T.Context(), "trim", ImageOf(name), nil)
 		require.NoError(w.T, err)
 	}
 	w.Mirror(w.East, w.West, name)
@@ -189,11 +189,11 @@ func (w *World) WriteDelayed(name, label string) {
 		return
 	}
 	changes := []*string{nil, nil, &label}
-	_, err := w.East.Ceph.(scriptedClient).client(w.T.Context(), "write-delayed", ImageOf(name), changes)
+	_, err := w.East.Ceph.(scriptedClient).Client(w.T.Context(), "write-delayed", ImageOf(name), changes)
 	require.NoError(w.T, err)
 }
 
 // scriptedClient is a real Ceph cluster, in which testdata/client.py can run.
 type scriptedClient interface {
-	client(ctx context.Context, verb, name string, input any) ([]byte, error)
+	Client(ctx context.Context, verb, name string, input any) ([]byte, error)
 }

@@ -26,6 +26,8 @@ type RealCeph struct {
 	*rbd.Session
 }
 
+var _ scriptedClient = RealCeph{}
+
 // Client runs testdata/client.py on an image.
 func (c RealCeph) Client(ctx context.Context, verb, name string, input any) ([]byte, error) {
 	return c.Run(ctx, []byte(Encode(input)), "python3", "-c", clientScript, verb, plainceph.Pool, name)
