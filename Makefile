@@ -320,7 +320,7 @@ SUBMARINER ?=
 GITOPS ?=
 CNPG ?=
 ROOK := $(foreach name,ROOK_EXAMPLES ROOK_IMAGE ROOK_PROGRAM CSI SUBMARINER GITOPS CNPG,$(name)="$(abspath $($(name)))")
-PREPARE_ROOK = $(MAKE) e2e-prepare CEPH=20 PACKAGES="$(GUEST_PACKAGES) jq ipset nftables"
+PREPARE_ROOK = $(MAKE) e2e-prepare CEPH=newest PACKAGES="$(GUEST_PACKAGES) jq ipset nftables"
 
 .PHONY: release-check sites-up sites-down e2e-migration e2e-story
 sites-up sites-down: export PATH := $(PATH):/usr/sbin:/sbin

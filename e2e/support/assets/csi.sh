@@ -69,7 +69,7 @@ inputs=$1 examples=$2 files=()
 for name in "${names[@]}"; do check_input "$name"; done
 [ -z "$only_check" ] || exit 0
 
-ceph=$("$here/ceph.sh" 20)
+ceph=$("$here/ceph.sh" newest)
 dir=$cache/csi-$(keyed "$ceph" csi.sh unpack.sh "$(realpath "$examples/images.txt")" "${files[@]}")
 one_at_a_time csi
 if [ ! -d "$dir" ]; then

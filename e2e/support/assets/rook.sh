@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# rook.sh [PROGRAM] prints a directory like that of ceph.sh, with Ceph 20 and with the wrappers of the directory rook in its image. If
+# rook.sh [PROGRAM] prints a directory like that of ceph.sh, with the newest Ceph and with the wrappers of the directory rook in its image. If
 # the path of Rook's static program is given, the image has it too, and can run Rook's operator.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 program=${1:-}
-ceph=$("$here/ceph.sh" 20)
+ceph=$("$here/ceph.sh" newest)
 dir=$cache/rook-$(keyed "$ceph" rook.sh rook ${program:+"$(realpath "$program")"})
 one_at_a_time rook
 if [ ! -d "$dir" ]; then
