@@ -22,7 +22,7 @@ IS_REMOTE = "ROOK_CLUSTERSET_CEPH_IS_REMOTE" in os.environ
 # With the default of two threads for its callbacks, librbd 20.2.4 has a race that can crash the process.
 THREADS_OPTION = "librados_thread_count"
 # connect stores the connection to Ceph here.
-cluster = None
+cluster: rados.Rados = None
 # These are the names of this process's own connections, in the form client.NUMBER.
 own_clients = set()
 

@@ -10,6 +10,7 @@ This asks the OSD directly, because each of the three functions of the bindings 
 """
 import errno
 import struct
+from typing import Any, Mapping
 
 import rados
 import rbd
@@ -36,13 +37,13 @@ def call(pool: rados.Ioctx, method: str, arguments: bytes) -> Decoder:
         length *= 8
 
 
-def decode_report(fields: Decoder) -> dict:
+def decode_report(fields: Decoder) -> "dict[str, str]":
     state, description, updated, is_up = fields.byte(), fields.text(), fields.time(), fields.byte()
     return {"state": ("up+" if is_up else "down+") + STATES[state], "description": description,
             "last_update": updated.strftime("%Y-%m-%d %H:%M:%S")}
 
 
-def decode_status(answer: Decoder) -> "tuple[dict, dict[str, dict]]":
+def decode_status(answer: Decoder) -> "tuple[dict[str, str], dict[str, dict[str, str]]]":
     """Returns the report of this cluster's daemon, which can be empty, and those of the peers by their mirror UUIDs."""
     fields = answer.fields()
     local, has_local = decode_report(fields), fields.byte()
@@ -53,7 +54,7 @@ def decode_status(answer: Decoder) -> "tuple[dict, dict[str, dict]]":
     return local if has_local else {}, remote
 
 
-def report_of(pool: rados.Ioctx, info: dict) -> dict:
+def report_of(pool: rados.Ioctx, info: Mapping[str, Any]) -> Mapping[str, object]:
     """Returns the fields of the Go type Report. info is the result of the image's mirror_image_get_info."""
     if info["state"] != rbd.RBD_MIRROR_IMAGE_ENABLED:
         return MISSING
@@ -67,7 +68,8 @@ def report_of(pool: rados.Ioctx, info: dict) -> dict:
 
 def replaying(pool: rados.Ioctx) -> "list[str]":
     """Returns the IDs of the images that this cluster's rbd-mirror is replaying. It doesn't open any image."""
-    found, last_id = [], ""
+    found: "list[str]" = []
+    last_id = ""
     while True:
         try:
             answer = call(pool, "mirror_image_status_list", encode_text(last_id) + struct.pack("<Q", PAGE_SIZE))

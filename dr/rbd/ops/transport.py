@@ -1,6 +1,6 @@
 """How the clients of this Ceph cluster connect to its daemons."""
 import json
-from typing import Iterator, List
+from typing import Any, Iterator, List
 
 from ops import connection
 from ops.connection import mon_command
@@ -9,7 +9,7 @@ from ops.connection import mon_command
 SERVICE_MODE_OPTIONS = {"mon": "ms_mon_service_mode", "osd": "ms_service_mode"}
 
 
-def daemons() -> Iterator[dict]:
+def daemons() -> Iterator["dict[str, Any]"]:
     """Yields the mons, and the OSDs that have data or can get some."""
     addresses = [("mon." + mon["name"], mon["public_addrs"]) for mon in mon_command("mon dump")["mons"]]
     addresses += [("osd.{}".format(osd["osd"]), osd["public_addrs"])
@@ -21,11 +21,12 @@ def daemons() -> Iterator[dict]:
 def running_modes(daemon: str) -> str:
     """Returns the modes that a daemon runs with, wherever they were set, or "" if it hasn't reported to the mgr."""
     request = {"prefix": "config show", "who": daemon, "key": SERVICE_MODE_OPTIONS[daemon.split(".")[0]]}
+    output: bytes
     code, output, _ = connection.cluster.mgr_command(json.dumps(request), b"")
     return output.decode().strip() if code == 0 else ""
 
 
-def transport(_: None, options: List[str], asks_daemons: bool) -> dict:
+def transport(_: None, options: List[str], asks_daemons: bool) -> "dict[str, Any]":
     """Only returns the entries for the given options, because others can contain passwords."""
     found = list(daemons())
     # Without a mgr, a command for it would wait until there is one.

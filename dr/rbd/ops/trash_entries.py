@@ -15,7 +15,7 @@ USER, MIRRORING = 0, 1
 TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
 
 
-def trash_entries(pool: rados.Ioctx) -> "list[dict]":
+def trash_entries(pool: rados.Ioctx) -> "list[dict[str, object]]":
     """Returns the name and the fields of the Go type Deletion for each image that a user or rbd-mirror has trashed."""
     entries = []
     for key, value in omap_entries(pool, "rbd_trash", KEY_PREFIX):
