@@ -133,7 +133,7 @@ lint-workflows: ## Check the GitHub workflows with actionlint, and that each act
 	  echo "Pin these actions to the commit of a release, and name the release in a comment." >&2; exit 1; fi
 
 .PHONY: lint-scripts
-lint-scripts: ## Check the shell scripts with ShellCheck and the Python files with Pyflakes and for Python 3.9
+lint-scripts: ## Check the shell scripts with ShellCheck and the Python files with Pyflakes and mypy, and for Python 3.9
 	@.ci/lint-scripts
 
 $(LINTER):
