@@ -27,7 +27,8 @@ func filesOfAllFormats(t *testing.T, pattern string) []string {
 // The recordings never change. If this test fails, fix the code.
 func TestWhatAnEarlierFormatHasLeftIsFinished(t *testing.T) {
 	for _, file := range filesOfAllFormats(t, "states/*.yaml") {
-		format, name := filepath.Base(filepath.Dir(filepath.Dir(file))), strings.TrimSuffix(filepath.Base(file), ".yaml")
+		format := filepath.Base(filepath.Dir(filepath.Dir(file)))
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		require.Contains(t, scenarios, name)
 		t.Run(format+"/"+name, func(t *testing.T) {
 			t.Parallel()
@@ -44,12 +45,22 @@ func (s scenario) finishEachState(t *testing.T, file string) {
 				want := w.Load(state)
 				require.NotEmpty(t, want.Data)
 				if s.command != nil {
-					w.Command().Must(s.command(want))
+					isLocked := hasLastingLock(w.West)
+					output := w.Command().Must(s.command(want))
+					if isLocked {
+						require.Contains(t, output, "a test", "the command waits for the lock, and names its holder")
+					}
 				}
 				s.check(w, want)
 			})
 		})
 	}
+}
+
+// hasLastingLock ignores the brief locks of a rehearsal.
+func hasLastingLock(s *drtest.Site) bool {
+	locks := drtest.Encode(drtest.LocksOf(s))
+	return strings.Contains(locks, "holder") && !strings.Contains(locks, "isBrief")
 }
 
 func (s scenario) record(t *testing.T, file string) {
