@@ -12,12 +12,13 @@ import pathlib
 import signal
 import sys
 import time
+from typing import Any
 
 import rados
 import rbd
 
 
-def require(answer: tuple) -> None:
+def require(answer: "tuple[int, bytes, str]") -> None:
     code, _, message = answer
     if code != 0:
         sys.exit(message)
@@ -34,7 +35,7 @@ def replace_mirror_daemon(cluster: rados.Rados, pool: rados.Ioctx, name: str) ->
     cluster.wait_for_latest_osdmap()
 
 
-def read_ranges(pool: rados.Ioctx, promotion: dict) -> dict:
+def read_ranges(pool: rados.Ioctx, promotion: "dict[str, Any]") -> "dict[int, bytes]":
     if "ranges" not in promotion:
         return {}
     with rbd.Image(pool, promotion["source"], read_only=True) as source:
@@ -43,7 +44,7 @@ def read_ranges(pool: rados.Ioctx, promotion: dict) -> dict:
         return {each["offset"]: source.read(each["offset"], each["length"]) for each in promotion["ranges"]}
 
 
-def promote(cluster: rados.Rados, pool: rados.Ioctx, promotion: dict) -> None:
+def promote(cluster: rados.Rados, pool: rados.Ioctx, promotion: "dict[str, Any]") -> None:
     # The promotion deletes the snapshots of an interrupted transfer.
     saved = read_ranges(pool, promotion)
     with rbd.Image(pool, promotion["image"]) as image:
@@ -60,7 +61,7 @@ def promote(cluster: rados.Rados, pool: rados.Ioctx, promotion: dict) -> None:
 
 
 def main(pool_name: str, thread_count: str, is_cut: str) -> None:
-    def timed(promotion: dict) -> int:
+    def timed(promotion: "dict[str, Any]") -> int:
         promote(cluster, pool, promotion)
         return time.monotonic_ns() - began
 
