@@ -39,7 +39,7 @@ var (
 	}
 )
 
-// bench is the program. Some of its parts share a control plane.
+// bench is the program. Some of its sections share a control plane.
 type bench struct {
 	measure.Program
 	world *world.World
@@ -47,7 +47,7 @@ type bench struct {
 
 func main() {
 	b := &bench{Name: "bench", Timeout: 2 * time.Hour}
-	b.Parts = []measure.Part{
+	b.Sections = []measure.Section{
 		{Name: "cost", Run: func(ctx context.Context) error { return measureCost(ctx, b.currentSizes(), &b.Report) }},
 		{Name: "hold", Run: b.withSharedWorld(measureHolds)},
 		{Name: "nodes", Run: b.withSharedWorld(measureNodes)},
@@ -66,7 +66,7 @@ func (b *bench) currentSizes() sizes {
 }
 
 func (b *bench) withSharedWorld(
-	part func(context.Context, *world.World, sizes, *measure.Report) error,
+	section func(context.Context, *world.World, sizes, *measure.Report) error,
 ) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		if b.world == nil {
@@ -78,7 +78,7 @@ func (b *bench) withSharedWorld(
 				return err
 			}
 		}
-		return part(ctx, b.world, b.currentSizes(), &b.Report)
+		return section(ctx, b.world, b.currentSizes(), &b.Report)
 	}
 }
 

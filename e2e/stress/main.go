@@ -22,7 +22,7 @@ import (
 type run struct {
 	measure.Program
 	rate int
-	// objects is the number of objects of each kind in the part "unnamed".
+	// objects is the number of objects of each kind in the section "unnamed".
 	objects int
 	// selected selects faults and attacks by parts of their names, separated by commas.
 	selected string
@@ -30,7 +30,7 @@ type run struct {
 
 func main() {
 	r := &run{Name: "stress", Timeout: time.Hour}
-	r.Parts = []measure.Part{
+	r.Sections = []measure.Section{
 		{Name: "faults", Run: r.faults},
 		{Name: "dns", Run: r.dns, Long: true},
 		{Name: "memory", Run: r.memory},

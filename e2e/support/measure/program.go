@@ -21,35 +21,35 @@ import (
 
 const shortTimeout = 25 * time.Minute
 
-// Program is a command that measures in parts, and reports the results.
+// Program is a command that measures in sections, and reports the results.
 type Program struct {
 	Report
-	// Short excludes the long parts.
+	// Short excludes the long sections.
 	Short bool
 	// Timeout is the timeout without -short.
 	Timeout time.Duration
-	// Parts run in this order.
-	Parts []Part
-	// End stops what the parts share. It can be nil.
+	// Sections run in this order.
+	Sections []Section
+	// End stops what the sections share. It can be nil.
 	End func() error
 }
 
-// Part measures one or more tables.
-type Part struct {
+// Section measures one or more tables.
+type Section struct {
 	Name string
 	Run  func(context.Context) error
-	// Long parts run with -short only if -only names them.
+	// Long sections run with -short only if -only names them.
 	Long bool
 }
 
-// Main parses the flags, runs the selected parts, and exits with code 1 if one fails or exceeds a limit.
+// Main parses the flags, runs the selected sections, and exits with code 1 if one fails or exceeds a limit.
 func (p *Program) Main() {
 	var names []string
-	for _, part := range p.Parts {
-		names = append(names, part.Name)
+	for _, section := range p.Sections {
+		names = append(names, section.Name)
 	}
 	flag.BoolVar(&p.Short, "short", false, "measure less, in a few minutes")
-	only := flag.String("only", "", "parts to run, separated by commas: "+strings.Join(names, ",")+" (default all)")
+	only := flag.String("only", "", "sections to run, separated by commas: "+strings.Join(names, ",")+" (default all)")
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
@@ -76,12 +76,12 @@ func (p *Program) run(only string) (err error) {
 		defer func() { err = errors.Join(err, p.End()) }()
 	}
 	p.Machine()
-	for _, part := range p.Parts {
-		if only == "" && p.Short && part.Long || only != "" && !slices.Contains(strings.Split(only, ","), part.Name) {
+	for _, section := range p.Sections {
+		if only == "" && p.Short && section.Long || only != "" && !slices.Contains(strings.Split(only, ","), section.Name) {
 			continue
 		}
-		if err := part.Run(ctx); err != nil {
-			return fmt.Errorf("part %s: %w", part.Name, err)
+		if err := section.Run(ctx); err != nil {
+			return fmt.Errorf("section %s: %w", section.Name, err)
 		}
 	}
 	return nil
