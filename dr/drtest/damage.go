@@ -74,8 +74,12 @@ func SplitBrain(w *World) {
 // thinImage has 8,192 possible objects, which is several batches of a comparison.
 var thinImage = []string{"--size=32768K"}
 
-// FarObject is in the last batch of a thin image, and UnusedObject is one that nobody has written.
-const FarObject, UnusedObject = 8000, 7001
+const (
+	// FarObject is in the last batch of a thin image.
+	FarObject = 8000
+	// UnusedObject is one that nobody has written.
+	UnusedObject = 7001
+)
 
 // WriteObject writes one object. A late write doesn't go through librbd, but updates the object map like the kernel.
 func (s *Site) WriteObject(name string, number int, label string, isLate bool) {

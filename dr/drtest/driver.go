@@ -26,18 +26,18 @@ var provisionedVolume string
 
 // ImageOf returns the name that ceph-csi would choose for the image of a volume. The tests know each volume by a short
 // name.
-func ImageOf(name string) string { return "csi-vol-" + UuidOf(name) }
+func ImageOf(name string) string { return "csi-vol-" + UUIDOf(name) }
 
 // ClaimUIDOf returns the UID of the PVC for which a volume was provisioned.
-func ClaimUIDOf(name string) string { return UuidOf("PVC " + name) }
+func ClaimUIDOf(name string) string { return UUIDOf("PVC " + name) }
 
 // VolumeNamed returns a PV that only has the name of a volume's PV.
 func VolumeNamed(name string) *corev1.PersistentVolume {
 	return &corev1.PersistentVolume{Name: "pvc-" + ClaimUIDOf(name)}
 }
 
-// UuidOf derives a UUID from a text.
-func UuidOf(text string) string {
+// UUIDOf derives a UUID from a text.
+func UUIDOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])
 }
@@ -65,7 +65,7 @@ func (s *Site) Provision(claimName, name string, flags ...string) {
 	require.NoError(s.T, yaml.UnmarshalStrict([]byte(strings.NewReplacer(
 		"$SITE", s.Name, "$NAMESPACE", claim.Namespace, "$CLAIM", claim.Name, "$UID", ClaimUIDOf(name),
 		"1Gi", cmp.Or(s.Capacity, "1Gi"), "$IMAGE", ImageOf(name), "$FEATURES", features,
-		"$HANDLE", fmt.Sprintf("0001-%04x-%s-%016x-%s", len(clusterID), clusterID, s.PoolID, UuidOf(name)),
+		"$HANDLE", fmt.Sprintf("0001-%04x-%s-%016x-%s", len(clusterID), clusterID, s.PoolID, UUIDOf(name)),
 	).Replace(provisionedVolume)), pv))
 	if s.MapOptions != "" {
 		pv.Spec.CSI.VolumeAttributes["mapOptions"] = s.MapOptions
@@ -80,8 +80,8 @@ func (s *Site) Provision(claimName, name string, flags ...string) {
 	s.Add(claim, pv)
 	pool := s.Pool()
 	require.NoError(s.T, errors.Join(
-		pool.SetOmap(s.T.Context(), "csi.volumes.default", map[string]string{"csi.volume." + pv.Name: UuidOf(name)}),
-		pool.SetOmap(s.T.Context(), "csi.volume."+UuidOf(name),
+		pool.SetOmap(s.T.Context(), "csi.volumes.default", map[string]string{"csi.volume." + pv.Name: UUIDOf(name)}),
+		pool.SetOmap(s.T.Context(), "csi.volume."+UUIDOf(name),
 			map[string]string{"csi.imagename": ImageOf(name), "csi.volname": pv.Name})))
 }
 
@@ -89,7 +89,7 @@ func (s *Site) Provision(claimName, name string, flags ...string) {
 // and first stores the present one if there is none.
 func (s *Site) LookUp(name string) string {
 	s.T.Helper()
-	stored, err := s.Pool().Omap(s.T.Context(), "csi.volume."+UuidOf(name), "csi.imageid")
+	stored, err := s.Pool().Omap(s.T.Context(), "csi.volume."+UUIDOf(name), "csi.imageid")
 	require.NoError(s.T, err)
 	if id := stored["csi.imageid"]; id != "" {
 		return id
@@ -103,7 +103,7 @@ func (s *Site) LookUp(name string) string {
 func (s *Site) StoreImageID(name, id string) {
 	s.T.Helper()
 	require.NoError(s.T,
-		s.Pool().SetOmap(s.T.Context(), "csi.volume."+UuidOf(name), map[string]string{"csi.imageid": id}))
+		s.Pool().SetOmap(s.T.Context(), "csi.volume."+UUIDOf(name), map[string]string{"csi.imageid": id}))
 }
 
 // Pool returns the mirrored pool. Requests to it work even if the site is down.
@@ -112,7 +112,7 @@ func (s *Site) Pool() rbd.Pool { return rbd.Pool{Name: "pool", Call: s.Call} }
 // Records returns what the driver would find about a volume in the pool.
 func (s *Site) Records(name string) map[string]string {
 	s.T.Helper()
-	record, err := s.Pool().Omap(s.T.Context(), "csi.volume."+UuidOf(name), "csi.imagename", "csi.volname")
+	record, err := s.Pool().Omap(s.T.Context(), "csi.volume."+UUIDOf(name), "csi.imagename", "csi.volname")
 	require.NoError(s.T, err)
 	key := "csi.volume." + VolumeNamed(name).Name
 	entries, err := s.Pool().Omap(s.T.Context(), "csi.volumes.default", key)
@@ -126,7 +126,7 @@ func (s *Site) Records(name string) map[string]string {
 // RecordsOf returns what ceph-csi has to know about a volume.
 func RecordsOf(name string) map[string]string {
 	return map[string]string{
-		"csi.imagename": ImageOf(name), "csi.volname": VolumeNamed(name).Name, "directory": UuidOf(name),
+		"csi.imagename": ImageOf(name), "csi.volname": VolumeNamed(name).Name, "directory": UUIDOf(name),
 	}
 }
 

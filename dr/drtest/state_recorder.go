@@ -55,7 +55,8 @@ func (r *recorder) add(after string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	state := r.encodeState(after)
-	document, err := state, error(nil)
+	document := state
+	var err error
 	if r.last != nil {
 		document, err = jsonpatch.CreateMergePatch(r.last, state)
 		require.NoError(r.T, err)

@@ -136,7 +136,7 @@ with rados.Rados(conffile="") as cluster, rbd.Image(cluster.open_ioctx("pool"), 
 	require.NotEmpty(t, w.East.RBD("lock ls pool/%s", drtest.ImageOf("b")), "the write has waited for the other client")
 	require.ErrorContains(t, <-given, "a client has kept the lock of its image for more than 2 seconds")
 	require.Equal(t, before, w.East.Image("a").Newest())
-	<-held
+	require.NoError(t, <-held)
 	require.NoError(t, g.TakeSet())
 }
 

@@ -31,7 +31,7 @@ func TestVolumeInThePeerIsAnOrdinaryOneOfItsDriver(t *testing.T) {
 		provisioner := &corev1.SecretReference{Name: "provisioner-of-west", Namespace: "rook-west"}
 		require.Equal(t, &corev1.CSIPersistentVolumeSource{
 			Driver: "west.rbd.csi.ceph.com", FSType: "xfs",
-			VolumeHandle: "0001-0009-rook-west-0000000000000002-" + drtest.UuidOf("a"),
+			VolumeHandle: "0001-0009-rook-west-0000000000000002-" + drtest.UUIDOf("a"),
 			VolumeAttributes: map[string]string{
 				"clusterID": "rook-west", "pool": "pool", "journalPool": "pool", "imageName": drtest.ImageOf("a"),
 				"imageFeatures": drtest.ImageFeatures, "mapOptions": "krbd:notrim",
@@ -58,7 +58,7 @@ func TestUnknownHandleGivesAStaticVolume(t *testing.T) {
 			csi.VolumeHandle = strings.Replace(csi.VolumeHandle, "0009", "0008", 1)
 		},
 		"the UUID of another image": func(csi *corev1.CSIPersistentVolumeSource) {
-			csi.VolumeHandle = strings.Replace(csi.VolumeHandle, drtest.UuidOf("a"), drtest.UuidOf("b"), 1)
+			csi.VolumeHandle = strings.Replace(csi.VolumeHandle, drtest.UUIDOf("a"), drtest.UUIDOf("b"), 1)
 		},
 		"a static original": func(csi *corev1.CSIPersistentVolumeSource) {
 			csi.VolumeHandle, csi.VolumeAttributes["staticVolume"] = drtest.ImageOf("a"), "true"
@@ -86,7 +86,7 @@ func restoreInWest(w *drtest.World, adapt func(*corev1.PersistentVolumeSpec)) {
 	pv.ResourceVersion, claim.ResourceVersion = "", ""
 	csi := pv.Spec.CSI
 	csi.Driver, csi.VolumeAttributes["clusterID"] = "west.rbd.csi.ceph.com", "rook-west"
-	csi.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: drtest.UuidOf("a")}.String()
+	csi.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: drtest.UUIDOf("a")}.String()
 	csi.NodeStageSecretRef = &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"}
 	csi.ControllerPublishSecretRef = nil
 	adapt(&pv.Spec)
@@ -104,17 +104,17 @@ func TestExistingVolumeInThePeerIsChecked(t *testing.T) {
 	}{
 		"east's pool ID": {
 			func(s spec) {
-				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 1, UUID: drtest.UuidOf("a")}.String()
+				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 1, UUID: drtest.UUIDOf("a")}.String()
 			}, "for pool ID 1",
 		},
 		"east's cluster ID": {
 			func(s spec) {
-				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-east", PoolID: 2, UUID: drtest.UuidOf("a")}.String()
+				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-east", PoolID: 2, UUID: drtest.UUIDOf("a")}.String()
 			}, "of rook-east",
 		},
 		"the handle of another volume": {
 			func(s spec) {
-				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: drtest.UuidOf("b")}.String()
+				s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: drtest.UUIDOf("b")}.String()
 			},
 			"doesn't lead to its image",
 		},
@@ -163,7 +163,7 @@ func TestRestoredVolumeThatFitsGetsItsRecords(t *testing.T) {
 func TestForceReportsAVolumeThatNoPodCanMount(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		restoreInWest(w.WithVolumes("a"), func(s *corev1.PersistentVolumeSpec) {
-			s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 1, UUID: drtest.UuidOf("a")}.String()
+			s.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 1, UUID: drtest.UUIDOf("a")}.String()
 		})
 		w.East.RBD("mirror image enable pool/%s snapshot", drtest.ImageOf("a"))
 		w.Mirror(w.East, w.West, "a")

@@ -209,7 +209,7 @@ func TestPVCOfARehearsalDoesNotReferToProduction(t *testing.T) {
 		original, claim := drtest.Get(w.East, drtest.ClaimNamed("a")), drtest.Get(w.West, drtest.ClaimNamed("trial/a"))
 		pv := &corev1.PersistentVolume{}
 		pv.Name = claim.Spec.VolumeName
-		for _, text := range []string{"shop", drtest.UuidOf("a"), drtest.ClaimUIDOf("a")} {
+		for _, text := range []string{"shop", drtest.UUIDOf("a"), drtest.ClaimUIDOf("a")} {
 			require.NotContains(t, drtest.Encode([]any{claim, drtest.Get(w.West, pv)}), text)
 		}
 		require.Equal(t, "trial", claim.Annotations["meta.helm.sh/release-namespace"])

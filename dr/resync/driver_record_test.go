@@ -12,7 +12,7 @@ import (
 
 func TestCopyWithoutTheRecordOfTheDriverIsNotProtected(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		require.NoError(t, w.WithProtected("a").West.Pool().RemoveObject(t.Context(), "csi.volume."+drtest.UuidOf("a")))
+		require.NoError(t, w.WithProtected("a").West.Pool().RemoveObject(t.Context(), "csi.volume."+drtest.UUIDOf("a")))
 		require.Equal(t, []string{"the CSI driver in west has no record of it: run volume protect"},
 			w.Command().Status()["a"].Problems)
 		w.Command().Must(drtest.RunProtect)

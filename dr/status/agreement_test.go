@@ -233,10 +233,10 @@ func faultsOfObjects() map[string]fault {
 		"the standby has another fsType": unusable("has the fsType btrfs", func(p pv) { p.Spec.CSI.FSType = "btrfs" }),
 		"the standby is read-only":       unusable("is read-only", func(p pv) { p.Spec.CSI.ReadOnly = true }),
 		"the standby's handle names another pool": unusable("has a volumeHandle for pool ID 9", func(p pv) {
-			p.Spec.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 9, UUID: drtest.UuidOf("a")}.String()
+			p.Spec.CSI.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 9, UUID: drtest.UUIDOf("a")}.String()
 		}),
 		"the driver knows the handle as another image": {cause: func(a *drtest.Agents) {
-			require.NoError(a.T, a.West.Pool().SetOmap(a.T.Context(), "csi.volume."+drtest.UuidOf("a"),
+			require.NoError(a.T, a.West.Pool().SetOmap(a.T.Context(), "csi.volume."+drtest.UUIDOf("a"),
 				map[string]string{"csi.imagename": "other"}))
 		}, state: status.Problem, text: "knows its volumeHandle as image"},
 		"the standby's Secret is deleted": {

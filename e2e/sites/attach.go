@@ -135,7 +135,8 @@ func (p *Pair) Terminal(ctx context.Context, st rig.T, name, pool string) rig.Te
 	t := rig.OpenTerminal(ctx, st, dir, p.programs, "KUBECONFIG="+kubeconfig)
 	t.Limit = waitLimit
 	t.Renames = []rig.Edit{
-		{Pattern: `\b(shop|blog|dr-demo)\b`, Text: namespace}, {Pattern: `dr-rehearsal`, Text: namespace + "-rehearsal"},
+		{Pattern: `\b(shop|blog|dr-demo)\b`, Text: namespace},
+		{Pattern: `dr-rehearsal`, Text: namespace + "-rehearsal"},
 		{Pattern: `\bmirrored\b`, Text: pool},
 	}
 	if err == nil {
@@ -146,7 +147,8 @@ func (p *Pair) Terminal(ctx context.Context, st rig.T, name, pool string) rig.Te
 		site.Namespace = namespace
 	}
 	require.NoError(st, clientcmd.WriteToFile(*config, kubeconfig))
-	require.NoError(st, fs.WalkDir(os.DirFS(dir), "examples/quick-start", func(path string, e fs.DirEntry, err error) error {
+	const examples = "examples/quick-start"
+	require.NoError(st, fs.WalkDir(os.DirFS(dir), examples, func(path string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			t.Write(path, t.Renamed(t.Read(path)))
 		}
@@ -163,7 +165,8 @@ func CreateUnmirroredPool(t rig.Terminal) {
 		kubectl --context $c apply -f ` + rig.StorageClassFile + `
 	done
 	for c in east west; do
-		kubectl --context $c -n rook-ceph wait cephblockpool/mirrored --for=jsonpath={.status.phase}=Ready ` + UntilHang + `
+		kubectl --context $c -n rook-ceph wait cephblockpool/mirrored \
+			--for=jsonpath={.status.phase}=Ready ` + UntilHang + `
 	done`))
 }
 

@@ -116,7 +116,7 @@ func WaitForReconcile(ctx context.Context, st rig.T, c *rig.CephCluster) {
 		}
 		before, _, found := strings.CutLast(log, "reconciling ceph cluster")
 		if !found || !strings.HasSuffix(before, "done ") {
-			return fmt.Errorf("Rook has not reconciled %s", c.Name)
+			return fmt.Errorf("the operator has not reconciled %s", c.Name)
 		}
 		return nil
 	}))

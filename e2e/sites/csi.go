@@ -83,7 +83,7 @@ func (p *Builder) StartDriver(ctx context.Context, st rig.T, c *rig.Cluster) {
 		rig.Need(c.API.Kubectl(ctx, nil, append([]string{"-n", rig.CephNamespace}, args...)...))(st)
 	}
 	require.NoError(st, c.WaitForRollout(ctx, rig.CephNamespace, ControllerPlugin))
-	st.Notef("%s: the controller plugin of the CSI driver runs", c.ID)
+	st.Notef("the controller plugin of the CSI driver runs in %s", c.ID)
 }
 
 // AddGuest adds a guest that has the program writer and the images. Pods with a PVC then run there.
@@ -99,7 +99,7 @@ func AddGuest(ctx context.Context, st rig.T, c *rig.Cluster, images ...string) {
 		}
 	}(c.Guest)
 	rig.Need(c.API.Kubectl(ctx, PodsOnTheGuest, "apply", "-f", "-"))(st)
-	st.Notef("%s: a guest with Linux %s is Ready after %.0fs", c.ID, rig.Need(c.Guest.Run(ctx, "uname -r"))(st),
+	st.Notef("the guest of %s with Linux %s is Ready after %.0fs", c.ID, rig.Need(c.Guest.Run(ctx, "uname -r"))(st),
 		time.Since(began).Seconds())
 }
 
@@ -143,7 +143,7 @@ func WaitForNodePlugin(ctx context.Context, st rig.T, c *rig.Cluster) {
 		}
 		return nil
 	}))
-	st.Notef("%s: the node plugin runs on the guest", c.ID)
+	st.Notef("the node plugin runs on the guest of %s", c.ID)
 }
 
 // AwaitMoveInDriver waits until a move has ended, and asserts that the CSI driver learns of it while Rook is paused.

@@ -52,7 +52,7 @@ func startDemo(t *testing.T) *demo {
   spec: {selector: {matchLabels: {app: %[1]s}},
     template: {metadata: {labels: {app: %[1]s}}, spec: {containers: [{name: toolbox, image: ceph}]}}}}`,
 			toolbox.App, s.Name))
-		go wait.UntilWithContext(t.Context(), func(ctx context.Context) { bindVolumes(s, ctx) }, 200*time.Millisecond)
+		go wait.UntilWithContext(t.Context(), func(ctx context.Context) { bindVolumes(ctx, s) }, 200*time.Millisecond)
 	}
 	d.East.Provision("data", "data", fmt.Sprintf("--size=%dM", demoVolumeSize>>20), "--object-size=256K")
 	d.writeFiles()
@@ -61,7 +61,7 @@ func startDemo(t *testing.T) *demo {
 
 // bindVolumes does what Kubernetes' controllers do with a PVC that names its PersistentVolume, and lets deleted objects
 // go. It ignores errors, because it runs again soon.
-func bindVolumes(s *drtest.Site, ctx context.Context) {
+func bindVolumes(ctx context.Context, s *drtest.Site) {
 	claims, volumes := &corev1.PersistentVolumeClaimList{}, &corev1.PersistentVolumeList{}
 	_, _ = s.Admin.List(ctx, claims), s.Admin.List(ctx, volumes)
 	release := func(object client.Object) {

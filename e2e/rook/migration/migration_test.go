@@ -104,8 +104,8 @@ func (m *migration) migrate(ctx context.Context, st rig.T) {
 			sites.AwaitMoveInDriver(ctx, st, c, observer, 0)
 			m.pods.Add(ctx, st, "during-the-migration")
 			t := m.Terminal(ctx, st, "second-admin", sites.ExistingPool)
-			require.Contains(st, t.RunPages("log-of-move", rig.Edit{Pattern: "kubectl", Text: "kubectl --context east"}),
-				observer.AllMoves()[0].To)
+			log := t.RunPages("log-of-move", rig.Edit{Pattern: "kubectl", Text: "kubectl --context east"})
+			require.Contains(st, log, observer.AllMoves()[0].To)
 			observer.WaitForCleanEnd(ctx, st, "migration_done")
 		})
 	})

@@ -18,8 +18,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/writers"
 )
 
-// cephFSRecipe runs the blocks about CephFS in docs/use/external-clients.md. Only east has Ceph. The guest of west is the
-// peer's client, and that of east is a local client, which writes from before the MDS daemons first restart to the end.
+// cephFSRecipe runs the blocks about CephFS in docs/use/external-clients.md. Only east has Ceph. The guest of west is
+// the peer's client, and that of east is a local client, which writes from before the MDS daemons first restart to the
+// end.
 type cephFSRecipe struct {
 	*recipe
 

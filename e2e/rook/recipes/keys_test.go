@@ -124,11 +124,13 @@ func (p *recipe) convertTokens(ctx context.Context, st rig.T) {
 	before := keyOf(ctx, st, p.EastCeph, peerUser)
 	t.RunPages("rotate-keys")
 	for _, c := range both {
-		c.Kubectl(ctx, st, "wait", "cephclusteraddresses", "--all", "--for=condition=PeersUpToDate=False", sites.UntilHang)
+		c.Kubectl(ctx, st, "wait", "cephclusteraddresses", "--all", "--for=condition=PeersUpToDate=False",
+			sites.UntilHang)
 	}
 	require.NotContains(st, p.RunConnect(ctx, st, 0, "--skip-checks"), seen)
 	require.NotEqual(st, before, keyOf(ctx, st, p.EastCeph, peerUser))
-	p.EastCeph.Kubectl(ctx, st, "wait", "cephclusteraddresses", "--all", "--for=condition=PeersUpToDate", sites.UntilHang)
+	p.EastCeph.Kubectl(ctx, st, "wait", "cephclusteraddresses", "--all", "--for=condition=PeersUpToDate",
+		sites.UntilHang)
 	p.requireOnlyOwnKeys(ctx, st)
 	p.requireMirroring(ctx, st)
 }

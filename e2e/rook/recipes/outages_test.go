@@ -58,7 +58,8 @@ func (p *recipe) surviveNodeOutage(ctx context.Context, st rig.T) {
 	p.Data = p.East.VolumeOf(ctx, st, "data")
 	p.ApplyStorageClass(t, append(sites.AsRooksExample, rig.Edit{Pattern: "name: mirrored", Text: "name: plain"})...)
 	t.Write("neighbour.yaml", neighbour)
-	t.Run(kubectl + "apply -f neighbour.yaml; " + kubectl + "wait pod/neighbour --for=condition=Ready " + sites.UntilHang)
+	t.Run(kubectl + "apply -f neighbour.yaml")
+	t.Run(kubectl + "wait pod/neighbour --for=condition=Ready " + sites.UntilHang)
 	write := func(pod, name string) string {
 		return kubectl + "exec " + pod + " -- dd if=/dev/urandom of=/data/" + name + " bs=4096 count=16 conv=fsync"
 	}
@@ -97,7 +98,8 @@ func (p *recipe) replacePeerMon(ctx context.Context, st rig.T) {
 	t := p.Terminal(ctx, st)
 	p.startAgents(t)
 	prometheus.ExposeAgent(t, "east")
-	p.WestCeph.Kubectl(ctx, st, "patch", "cephcluster/my-cluster", "--type=merge", "-p", "spec: {"+sites.FastFailover+"}")
+	p.WestCeph.Kubectl(ctx, st, "patch", "cephcluster/my-cluster", "--type=merge", "-p",
+		"spec: {"+sites.FastFailover+"}")
 	// A reconcile would wait for the stopped mon instead of replacing it.
 	sites.WaitForIdleRook(ctx, st, p.WestCeph)
 	sites.WaitForReconcile(ctx, st, p.WestCeph)

@@ -37,7 +37,8 @@ func (p *recipe) takeoverSteps() []rig.Step {
 func (p *recipe) createInRooksMode(ctx context.Context, st rig.T) {
 	p.EastCeph = sites.NewRookCluster(ctx, st, p.East, 3)
 	c := p.EastCeph
-	sites.CreateCephCluster(ctx, st, c, sites.FastStatus, "network: {multiClusterService: {enabled: true, clusterID: "+c.ID+"}}")
+	sites.CreateCephCluster(ctx, st, c, sites.FastStatus,
+		"network: {multiClusterService: {enabled: true, clusterID: "+c.ID+"}}")
 	// Rook creates each OSD without its global IP, and doesn't wait for the pod that has it.
 	for id := range c.OSDs {
 		require.NoError(st, c.WaitForRollout(ctx, c.Namespace, "deployment/rook-ceph-osd-"+strconv.Itoa(id)))

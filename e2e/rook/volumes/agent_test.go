@@ -81,7 +81,8 @@ func restartMirror(s scene) {
 func (*labelled) fireAlerts(s scene) {
 	inEast, inWest := prometheus.OfAgent(s.Terminal, "east"), prometheus.OfAgent(s.Terminal, "west")
 	firing := func(labels string) string {
-		return rig.Need(inEast.Query(fmt.Sprintf(`ALERTS{alertstate="firing", namespace=%q%s}`, s.namespace, labels)))(s.T)
+		selector := fmt.Sprintf(`ALERTS{alertstate="firing", namespace=%q%s}`, s.namespace, labels)
+		return rig.Need(inEast.Query(selector))(s.T)
 	}
 	isEqual := fmt.Sprintf(
 		`rook_clusterset_volume_verification_different{namespace=%q, persistentvolumeclaim="data-db-0"} == 0`,

@@ -208,9 +208,11 @@ func (m *mistake) deletePoints(s scene) {
 	s.west.kubectl("annotate --overwrite namespace " + s.namespace + " " + v1alpha1.RecoveryPointsAnnotation + "=0")
 	require.NoError(s.T, s.Until(func() error {
 		images := s.west.toolbox("rbd ls " + s.pool)
-		if i := slices.IndexFunc(kept, func(p records.Point) bool { return strings.Contains(images, p.Image) }); i >= 0 {
-			time.Sleep(3 * time.Second)
-			return fmt.Errorf("west still has the image %s", kept[i].Image)
+		for _, p := range kept {
+			if strings.Contains(images, p.Image) {
+				time.Sleep(3 * time.Second)
+				return fmt.Errorf("west still has the image %s", p.Image)
+			}
 		}
 		return nil
 	}))

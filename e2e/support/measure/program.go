@@ -77,7 +77,8 @@ func (p *Program) run(only string) (err error) {
 	}
 	p.Machine()
 	for _, section := range p.Sections {
-		if only == "" && p.Short && section.Long || only != "" && !slices.Contains(strings.Split(only, ","), section.Name) {
+		if only == "" && p.Short && section.Long ||
+			only != "" && !slices.Contains(strings.Split(only, ","), section.Name) {
 			continue
 		}
 		if err := section.Run(ctx); err != nil {

@@ -110,7 +110,7 @@ func (s Server) WaitFor(expression string) {
 		time.Sleep(3 * time.Second)
 		found, err := s.Query(expression)
 		if err == nil && found == "" {
-			err = fmt.Errorf("Prometheus in %s has no result for %s", s.context, expression)
+			err = fmt.Errorf("the query in %s has no result: %s", s.context, expression)
 		}
 		return err
 	}))
