@@ -44,7 +44,8 @@ func (b Block) String() string { return fmt.Sprintf("%s:%d", b.Page, b.Line) }
 func Read(root string) ([]Page, error) {
 	var all []Page
 	module := os.DirFS(root)
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "manifests/chart/*.md", "e2e/*.md"} {
+	patterns := []string{"*.md", "docs/*.md", "docs/*/*.md", "manifests/chart/*.md", "e2e/*.md", "e2e/*/*.md"}
+	for _, pattern := range patterns {
 		paths, err := fs.Glob(module, pattern)
 		if err != nil {
 			return nil, fmt.Errorf("find the pages: %w", err)
