@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
@@ -76,8 +77,11 @@ func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest,
 		Console: filepath.Join(w.Logs, "console.log"), Socket: w.path("shell.sock"),
 	}
 	qemu := append([]string{"--net=" + n.NetNS}, machine.Command()...)
-	if _, err := n.processes.Start(w.Logs, "qemu", "nsenter", append(n.environment(), "TMPDIR="+w.dir),
-		qemu...); err != nil {
+	emulator, err := n.processes.Start(w.Logs, "qemu", "nsenter", append(n.environment(), "TMPDIR="+w.dir), qemu...)
+	if err != nil {
+		return nil, err
+	}
+	if err := prefer(emulatorCgroup(n.Name), emulator.PID()); err != nil {
 		return nil, err
 	}
 	g := &Guest{Name: w.Name, NodeIP: w.NodeIP}
@@ -103,6 +107,24 @@ func (n *Node) startGuest(ctx context.Context, w *Node, o GuestOptions) (*Guest,
 	// Each run of iptables costs a guest about a second.
 	_, err = g.Run(ctx, inBackground("kube-proxy", append(w.kubeProxyArgs(), "--iptables-min-sync-period=2s")))
 	return g, err
+}
+
+// emulatorCgroup is the cgroup of a cluster's QEMU.
+func emulatorCgroup(name string) string { return cgroupName(name) + "-qemu" }
+
+// prefer moves a process to a cgroup with twice the usual share of the CPU. On a busy machine, a guest would otherwise
+// split one share with the control planes, and get less than it needs to stay Ready.
+func prefer(cgroup string, pid int) error {
+	dir, file, share := filepath.Join(cgroupRoot, cgroup), "cpu.weight", "200"
+	if _, err := os.Stat(filepath.Join(cgroupRoot, "cgroup.controllers")); err != nil {
+		dir, file, share = filepath.Join(cgroupRoot, "cpu", cgroup), "cpu.shares", "2048"
+	}
+	err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, file), []byte(share), 0o600),
+		os.WriteFile(filepath.Join(dir, "cgroup.procs"), []byte(strconv.Itoa(pid)), 0o600))
+	if err != nil {
+		return fmt.Errorf("give QEMU its share of the CPU: %w", err)
+	}
+	return nil
 }
 
 // inBackground returns the shell command that starts a program of a guest, with its output on the console.

@@ -146,8 +146,11 @@ func procPath(pid int, name string) string { return filepath.Join("/proc", strco
 
 // cgroups returns the directories of the node's cgroups, parents first.
 func cgroups(name string) []string {
-	tops, _ := filepath.Glob(filepath.Join(cgroupRoot, "*", cgroupName(name)))
-	tops = append(tops, filepath.Join(cgroupRoot, cgroupName(name)))
+	var tops []string
+	for _, cgroup := range []string{cgroupName(name), emulatorCgroup(name)} {
+		inVersion1, _ := filepath.Glob(filepath.Join(cgroupRoot, "*", cgroup))
+		tops = append(append(tops, inVersion1...), filepath.Join(cgroupRoot, cgroup))
+	}
 	var all []string
 	for _, top := range tops {
 		_ = filepath.WalkDir(top, func(path string, entry fs.DirEntry, err error) error {
