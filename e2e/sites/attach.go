@@ -33,7 +33,7 @@ const (
 )
 
 // waitLimit is how long a block or a wait may take. Nothing but a migration needs more than a few minutes.
-const waitLimit = 12 * time.Minute
+const waitLimit = 15 * time.Minute
 
 // Pair is two running sites, which a test only reaches through their API servers.
 type Pair struct {

@@ -90,7 +90,9 @@ func (e *example) failOverLate(s scene) {
 func (e *example) rebindWithoutPlugin(s scene) {
 	original := s.west.volumeOf("data")
 	s.west.kubectl("delete pvc/data")
-	s.west.kubectl("apply -f examples/quick-start/pvc.yaml")
+	// Without the annotation, the agent's guard refuses the PVC.
+	s.Run("kubectl annotate --local -f examples/quick-start/pvc.yaml -o yaml rook-clusterset.io/replaces=" + original +
+		" | " + s.west.script("apply -f -"))
 	s.west.waitFor("pvc/data", ".status.phase", "Bound")
 	require.NotEqual(s.T, original, s.west.volumeOf("data"))
 	runRescuePod(s.Terminal,

@@ -90,7 +90,7 @@ func (p place) waitFor(object, field, value string) {
 
 // waitForText waits until the output of kubectl has a text.
 func (p place) waitForText(arguments, text string) {
-	p.t.Eventually(fmt.Sprintf(`out=$(%s); echo "$out"; [[ $out == *%q* ]]`, p.script(arguments), text))
+	p.t.Eventually(fmt.Sprintf(`(out=$(%s); echo "$out"; [[ $out == *%q* ]])`, p.script(arguments), text))
 }
 
 func (p place) waitForDetach() { p.ceph.WaitForDetach(p.t.Ctx, p.t.T, p.namespace) }

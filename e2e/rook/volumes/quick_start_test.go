@@ -90,6 +90,8 @@ func (a *byCommands) moveAndReturn(s scene) {
 	_, err = s.TryPages("planned-failover")
 	require.ErrorContains(s.T, err, "a client in east has written to it after the demotion")
 	s.RunPages("failback")
+	// This also replaces the finding of an agent that has compared the copy while it lacked that write.
+	require.Contains(s.T, s.RunPages("verify"), "data: equal")
 
 	runTranscript(s)
 	a.startIn(s.west)

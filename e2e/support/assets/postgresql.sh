@@ -19,6 +19,11 @@ if [ ! -d "$dir" ]; then
 	[ -e "$root/bin/sh" ] || ln -s dash "$root/bin/sh"
 	# CloudNativePG runs it as user 26.
 	printf '%s\n' root:x:0:0::/:/bin/sh postgres:x:{999:999,26:26}::/tmp:/bin/sh >"$root/etc/passwd"
+	# A new database takes an emulated guest minutes, so the tests copy this one.
+	install -d -o 999 -g 999 -m 700 "$root/seed"
+	mkdir "$root/dev"
+	unshare --mount sh -c 'mount --rbind /dev "$0/dev" && exec chroot --userspec=999:999 "$0" "$@"' "$root" /usr/bin/env -i \
+		/usr/local/bin/initdb --auth=trust --data-checksums --wal-segsize=1 --no-sync /seed >/dev/null
 	tar --directory "$root" --numeric-owner -cf "$building/layer.tar" .
 	pack postgres:15 "$building/postgresql.tar" /bin/sh "$building/layer.tar"
 	rm -r "$root" "$building/layer.tar"

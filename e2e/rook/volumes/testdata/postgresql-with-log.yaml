@@ -21,7 +21,13 @@ spec:
             - |
               chown 999:999 /data /wal
               as_postgres="setpriv --reuid=999 --regid=999 --clear-groups"
-              [ -e $PGDATA ] || $as_postgres initdb --auth=trust --data-checksums --wal-segsize=1 --waldir=/wal/log
+              if [ ! -e $PGDATA ]; then
+                # Only the image of make sites-up has a database to copy.
+                cp -a /seed $PGDATA || $as_postgres initdb --auth=trust --data-checksums --wal-segsize=1 --no-sync
+                mv $PGDATA/pg_wal /wal/log
+                ln -s /wal/log $PGDATA/pg_wal
+                sync
+              fi
               exec $as_postgres postgres -k /tmp -c listen_addresses= -c jit=off -c shared_buffers=16MB
           volumeMounts: [{name: data, mountPath: /data}, {name: wal, mountPath: /wal}]
   volumeClaimTemplates:
