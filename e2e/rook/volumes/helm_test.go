@@ -86,6 +86,8 @@ func (r *release) moveAndReturn(s scene) {
 
 // prepareDisaster tries to start the release on the copies, which leaves their attachments stuck.
 func (r *release) prepareDisaster(s scene) {
+	// Helm has deleted the chart's PVC in west. Without the standby that this creates, the guard would refuse it.
+	s.volume("protect east west --all")
 	helm(s.west, "install release ./chart --set size=128Mi")
 	s.west.waitForText("events --for=pod/db-0", "Read-only file system")
 	helm(s.west, "uninstall release")

@@ -28,7 +28,8 @@ spec:
                 ln -s /wal/log $PGDATA/pg_wal
                 sync
               fi
-              exec $as_postgres postgres -k /tmp -c listen_addresses= -c jit=off -c shared_buffers=16MB
+              exec $as_postgres postgres -k /tmp -c listen_addresses= -c jit=off -c shared_buffers=16MB \
+                -c recovery_init_sync_method=syncfs
           volumeMounts: [{name: data, mountPath: /data}, {name: wal, mountPath: /wal}]
   volumeClaimTemplates:
     - metadata: {name: data}

@@ -26,7 +26,8 @@ spec:
                 cp -a /seed $PGDATA || $as_postgres initdb --auth=trust --data-checksums --wal-segsize=1 --no-sync
                 sync
               fi
-              exec $as_postgres postgres -k /tmp -c listen_addresses= -c jit=off -c shared_buffers=16MB
+              exec $as_postgres postgres -k /tmp -c listen_addresses= -c jit=off -c shared_buffers=16MB \
+                -c recovery_init_sync_method=syncfs
           volumeMounts: [{name: data, mountPath: /data}]
           volumeDevices: [{name: raw, devicePath: /dev/raw-volume}]
   volumeClaimTemplates:
