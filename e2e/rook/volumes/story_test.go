@@ -157,7 +157,8 @@ func (s *story) rescue(ctx context.Context, st rig.T) {
 	if !slices.ContainsFunc(s.apps, func(a app) bool { return a.rescued != nil }) {
 		st.Skip("all selected applications have failed over")
 	}
-	out := runRescuePod(s.admin(ctx, st), withoutTerminal)
+	// Without --verbose, a line stands for all volumes that it applies to.
+	out := runRescuePod(s.admin(ctx, st), rig.Edit{Pattern: ` -A\b`, Text: " -A --yes --verbose"})
 	require.NoError(st, s.West.WaitForRollout(ctx, rig.CephNamespace, "deployment/rook-ceph-rbd-mirror-a"))
 	s.each(func(a app) func(scene) {
 		if a.rescued == nil {
