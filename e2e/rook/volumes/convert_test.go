@@ -29,8 +29,7 @@ func converted() app {
 }
 
 func (e *example) convert(s scene) {
-	const claim = "examples/quick-start/pvc.yaml"
-	s.Write(claim, strings.NewReplacer(s.pool, convertedClass, "1Gi", "128Mi").Replace(s.Read(claim)))
+	s.Write(exampleClaim, strings.Replace(s.Read(exampleClaim), s.pool, convertedClass, 1))
 	s.addClass(convertedClass, sites.AsRooksExample...)
 	e.create(s)
 	// Only the test takes snapshots.

@@ -37,8 +37,12 @@ func (e *example) startIn(p place) {
 		cat /sys/block/${device#/dev/}/queue/write_zeroes_max_bytes`), "with notrim, the kernel writes zeros as data")
 }
 
-// create starts the pod for the first time.
+// exampleClaim is the file with the PVC of the quick start.
+const exampleClaim = "examples/quick-start/pvc.yaml"
+
+// create starts the pod for the first time. Its volume is smaller than on the page, because the test reads all of it.
 func (e *example) create(s scene) {
+	s.Write(exampleClaim, strings.Replace(s.Read(exampleClaim), "1Gi", "128Mi", 1))
 	s.RunPages("first-app")
 	e.starts, e.disk = 1, s.east.diskOf("data")
 	e.add(s.east, "first")
@@ -80,8 +84,8 @@ func (a *byCommands) protectAndRehearse(s scene) {
 func (a *byCommands) moveAndReturn(s scene) {
 	_, err := s.TryPages("planned-failover")
 	require.ErrorContains(s.T, err, "pod app in east uses it")
-	s.RunPages("resize")
-	s.east.requireSize("data", "2Gi", "app", "/data")
+	s.RunPages("resize", rig.Edit{Pattern: "2Gi", Text: "256Mi"})
+	s.east.requireSize("data", "256Mi", "app", "/data")
 
 	// This is the state after a node has mapped the image between the last check and the demotion.
 	s.east.toolbox("rbd mirror image demote " + a.disk.Spec())
@@ -95,7 +99,7 @@ func (a *byCommands) moveAndReturn(s scene) {
 
 	runTranscript(s)
 	a.startIn(s.west)
-	s.west.requireSize("data", "2Gi", "app", "/data")
+	s.west.requireSize("data", "256Mi", "app", "/data")
 	a.add(s.west, "in-west")
 	s.RunPages("first-failover", rig.Swapped...)
 	a.startIn(s.east)
