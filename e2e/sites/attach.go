@@ -32,7 +32,7 @@ const (
 	ExistingPool = Prefix + "existing"
 )
 
-// waitLimit is how long a block or a wait may take. Nothing but a migration needs more than a few minutes.
+// waitLimit is how long a block or a wait may take. A database can need ten minutes to start on a busy guest.
 const waitLimit = 15 * time.Minute
 
 // Pair is two running sites, which a test only reaches through their API servers.
