@@ -12,8 +12,7 @@ func TestMistypedVolumeCommandGetsASuggestion(t *testing.T) {
 	for typed, want := range map[string]string{
 		"failover east west -A --force": "Did you mean rook-clusterset volume failover?",
 		"protect east west data":        "Did you mean rook-clusterset volume protect?",
-		"failback west east":            "run rook-clusterset volume failover",
-		"volume failback west east -A":  "run rook-clusterset volume failover",
+		"failback west east":            "Did you mean rook-clusterset volume failback?",
 		"volume failvoer -A":            "Did you mean rook-clusterset volume failover?",
 		"volume nonsense":               "see rook-clusterset volume --help",
 	} {

@@ -11,3 +11,10 @@ func Volume(args ...string) Command {
 	}
 	return Command{text: strings.Join(words, " "), place: inBoth, isPlain: true}
 }
+
+// Replace returns the command with another value in place of one of its arguments, or of the end of one. Neither value
+// may need quotes.
+func (c Command) Replace(old, value string) Command {
+	c.text = strings.Replace(c.text, old, value, 1)
+	return c
+}

@@ -75,6 +75,10 @@ type Agent struct {
 	keeper         points.Keeper
 	preflight      preflight
 
+	// restoring has POOL/NAME for each volume that a restore had locked in the last round.
+	restoring    []string
+	restoreLocks run.LockWatch
+
 	locks  run.LockWatch
 	sets   setQueue
 	clones flattenQueue

@@ -3,6 +3,7 @@ package agent
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -28,6 +29,7 @@ func (r *round) observe(ctx context.Context) {
 
 // assess lets package status judge each volume.
 func (r *round) assess(ctx context.Context) {
+	r.noticeRestores(ctx)
 	for _, v := range r.volumes {
 		seen := v.seen
 		// The checks get from this agent what they get from the records of the other one.
@@ -47,6 +49,24 @@ func (r *round) assess(ctx context.Context) {
 		}
 		if v.From.HasClaim() {
 			v.status.ClaimUID = v.From.Claim.UID
+		}
+	}
+}
+
+// noticeRestores finds the volumes that volume restore is at work on. They pass through states that would otherwise be
+// problems. That ends half a minute after the command has been killed.
+func (r *round) noticeRestores(ctx context.Context) {
+	isUnsettled := func(v *agentVolume) bool { return v.role != NoRole && !v.isSettled }
+	if len(r.restoring) == 0 && !slices.ContainsFunc(r.volumes, isUnsettled) {
+		return
+	}
+	// The command can have ended since the images were read, so the last round counts too.
+	earlier := r.restoring
+	// If the locks can't be read, an alert is the lesser evil.
+	r.restoring, _ = r.restoreLocks.Restoring(ctx, r.reading.Pools[0].Local.Cluster, r.Namespace)
+	for _, v := range r.volumes {
+		if spec := v.ImageSpec(); slices.Contains(r.restoring, spec) || slices.Contains(earlier, spec) {
+			r.work[spec], v.points.Problem = status.Work{IsRestoring: true}, nil
 		}
 	}
 }

@@ -85,8 +85,8 @@ func Hide(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	})
 }
 
-// EndRecovery cleans up after a forced failover that has recovered a half-copied image, or had begun to. It reveals the
-// image if it is hidden, and then removes the saved image if there is one.
+// EndRecovery cleans up after a command that has rewritten an image, or had begun to. It reveals the image if it is
+// hidden, and then removes the saved image if there is one.
 func EndRecovery(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	if s.Image.IsHidden {
 		err := r.Change(ctx, s, "allow pods to mount it again", func() error {
@@ -98,6 +98,11 @@ func EndRecovery(ctx context.Context, r *run.Runner, s *volume.Side) error {
 			return err
 		}
 	}
+	return RemoveSaved(ctx, r, s)
+}
+
+// RemoveSaved removes the side's saved image, if there is one.
+func RemoveSaved(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	savedName := rbd.SavedName(s.ImageName)
 	saved, err := observe.DescribeImage(ctx, s, s.PoolName, savedName)
 	if err != nil {

@@ -47,7 +47,7 @@ func RemoveSchedules(
 			continue
 		}
 		err := r.Change(ctx, s, "remove its "+item.Interval+" snapshot schedule",
-			func() error { return s.Pool().Schedule(ctx, "remove", s.ImageName, item.Interval, item.StartTime) })
+			func() error { return s.Pool().Schedule(ctx, "remove", s.OpenName(), item.Interval, item.StartTime) })
 		if err != nil {
 			return err
 		}

@@ -6,14 +6,15 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/failback"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/prune"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
-	"github.com/rook-clusterset/rook-clusterset/dr/restore"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -114,9 +115,25 @@ func ForceWestAsOf(at time.Time) Action {
 	return func(c *Command) error {
 		// Points are named after the time, which stands still in the model.
 		time.Sleep(time.Millisecond)
-		choices := restore.Options{AsOf: at, Released: c.Choices.Released}
-		return c.Keep(restore.Run(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), choices))
+		choices := failover.Options{Wish: state.Wish{AsOf: at}, Released: c.Choices.Released}
+		return c.Keep(failover.Forced(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), choices))
 	}
+}
+
+// RestoreAsOf is volume restore east west.
+func RestoreAsOf(at time.Time) Action { return RestoreWith(state.Wish{AsOf: at}) }
+
+// RestoreWith is like RestoreAsOf, for a time that can be relative.
+func RestoreWith(wish state.Wish) Action {
+	return func(c *Command) error {
+		time.Sleep(time.Millisecond)
+		return c.Keep(failover.Restore(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), wish))
+	}
+}
+
+// FailBack is volume failback east west.
+func FailBack(c *Command) error {
+	return c.Keep(failback.Run(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), c.Choices))
 }
 
 // ProtectToEast protects west's volumes.
@@ -130,7 +147,8 @@ func (w *World) ProtectAll() { w.Command().Must(RunProtect) }
 // RehearseAsOf starts a rehearsal of a recovery point in west's namespace trial.
 func RehearseAsOf(at time.Time) Action {
 	return func(c *Command) error {
-		return c.Keep(rehearse.StartAsOf(c.T.Context(), c.Options, "east", c.West.Cluster(c), "trial", at))
+		wish := state.Wish{AsOf: at}
+		return c.Keep(rehearse.StartAsOf(c.T.Context(), c.Options, "east", c.West.Cluster(c), "trial", wish))
 	}
 }
 

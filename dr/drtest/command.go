@@ -185,7 +185,7 @@ var ReadingOperations = []string{
 	"command", "pool_id", "data_pool_for", "describe", "report", "descendants", "clients", "metadata", "omap", "images",
 	"deletions", "trash", "delete_delay", "space", "changed", "checksums", "compare", "saved", "preflight",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying", "holes",
-	"rolled_back", "object_map", "image_ids", "has_kept_data", "await_schedule", "peers_are_gone", "can_take_sets",
+	"rolled_back", "object_map", "image_ids", "await_schedule", "peers_are_gone", "can_take_sets",
 }
 
 // DescribeWrite returns "" for a request that only reads.

@@ -66,12 +66,6 @@ func (s *ModelSite) keep(i *ModelImage, snapshot uint64, name string) (rbd.Kept,
 	return rbd.Kept{ID: target.ID, Snapshot: own.ID, ParentSnapshot: snapshot, Size: target.Size}, nil
 }
 
-// hasData returns whether the image has these objects, followed by zeros.
-func (i *ModelImage) hasData(objects []ModelObject) bool {
-	padded := slices.Concat(objects, make([]ModelObject, max(0, len(i.Head)-len(objects))))
-	return slices.EqualFunc(i.Head, padded, func(a, b ModelObject) bool { return a.Label == b.Label })
-}
-
 func (s *ModelSite) restorePoint(i *ModelImage, objects []ModelObject) {
 	i.resize(max(len(i.Head), len(objects)))
 	for number, o := range slices.Concat(objects, make([]ModelObject, len(i.Head)-len(objects))) {

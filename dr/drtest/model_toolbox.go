@@ -252,7 +252,11 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "describe":
 		return s.describe(s.open(name)), nil
 	case "schedule":
-		return s.poolCommand("mirror snapshot schedule "+name, words[3], words[4:6])
+		if s.open(words[3]) == nil && s.Images[words[3]] != nil {
+			// The mgr can't find a hidden image by its name.
+			return nil, ErrNoImage
+		}
+		return s.poolCommand("mirror snapshot schedule "+name, cmp.Or(s.aliases[words[3]], words[3]), words[4:6])
 	case "omap":
 		found := map[string]string{}
 		for _, key := range args[1].([]string) {
@@ -385,8 +389,6 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		if target.saved.Point != nil {
 			target.parent = i
 		}
-	case "has_kept_data":
-		return i.hasData(s.Images[args[0].(string)].Contents[args[1].(uint64)]), nil
 	case "clone":
 		_, err := s.clone(i, args[0].(uint64), args[1].(string))
 		return nil, err

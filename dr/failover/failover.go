@@ -1,13 +1,21 @@
-// Package failover makes volumes primary in the other cluster, either as planned and without losing data, or by force
-// after a disaster. Comparing the data belongs in package verify, ending the split-brain after a forced failover in
-// package resync, and going back to the recovery point of a given time in package restore, which builds on Promoter.
+// Package failover changes where volumes are primary, and which data they have there. It has three commands:
 //
-// planned.go and forced.go list the steps of the two kinds of failover. The other files start with the name of the kind
-// that they belong to, unless both use them.
+//   - planned.go moves volumes without losing any data.
+//   - forced.go makes them primary after a disaster, with their newest data or that of a recovery point.
+//   - restore.go takes them back to a recovery point in the cluster where they are primary.
+//
+// The other files start with the name of the command that they belong to, unless several use them. Which data a volume
+// gets is decided in package state. Comparing the data belongs in package verify, and ending the split-brain after a
+// forced failover in package resync.
 package failover
 
-// Options are the user's choices for a failover. A forced failover only uses Released.
+import "github.com/rook-clusterset/rook-clusterset/dr/state"
+
+// Options are the user's choices for a failover. A forced failover only uses the first two, and a planned one doesn't
+// use Wish.
 type Options struct {
+	// Wish says which data the volumes get.
+	Wish state.Wish
 	// Released says what becomes of released volumes.
 	Released ReleasedChoice
 	// SkipComparison trusts Ceph's report that a copy is complete, instead of reading both images.

@@ -2,6 +2,7 @@ package failover_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -100,6 +102,10 @@ func TestGoingBackEndsCorrectlyAfterAnInterruptionAtEachWrite(t *testing.T) {
 					change(d)
 					killed.LastWrite = write
 					require.ErrorIs(t, drtest.ForceWestAsOf(d.before)(killed), drtest.ErrKilled)
+					if w.West.IsMountable("a") {
+						drtest.RequireData(t, d.good, w.West.Read("a"), fmt.Sprint("a pod after ", killed.Written))
+						d.good = w.West.Write("a", "pod")
+					}
 					output := w.Command().Must(drtest.ForceWestAsOf(d.before))
 					about := fmt.Sprintf("after write %d:\n%s%s", write, killed.Output(), output)
 					require.True(t, w.West.IsMountable("a"), about)
@@ -120,6 +126,8 @@ func TestForceWithoutATimeRefusesToFinishGoingBack(t *testing.T) {
 		d := withDamage(w, "a")
 		w.Command().Must(drtest.ToWest)
 		w.KillAfter("west: hide", drtest.ForceWestAsOf(d.before))
+		require.ErrorContains(t, drtest.ForceWest(w.Command()), "If a command with --as-of was interrupted")
+		w.KillAfter("west: keep", drtest.ForceWestAsOf(d.before))
 		require.Empty(t, w.Model.West.Schedules[0].Items, "a schedule would mirror a mix of two states")
 		require.ErrorContains(t, drtest.ForceWest(w.Command()), "with --force --as-of "+d.before.Format(time.RFC3339))
 		require.False(t, w.West.IsMountable("a"))
@@ -135,7 +143,7 @@ func TestUndoAfterAnInterruptionAndAnotherTimeBringsTheOriginalDataBack(t *testi
 		_, good, bad := w.WithMistake("a")
 		w.Command().Must(drtest.ToWest)
 		original := w.West.Write("a", "in west")
-		w.KillAfter("west: hide", drtest.ForceWestAsOf(bad.Time))
+		w.KillAfter("west: keep", drtest.ForceWestAsOf(bad.Time))
 		output := w.Command().Must(drtest.ForceWestAsOf(good.Time))
 		require.NotContains(t, output, "has discarded, so")
 		require.Contains(t, output, "lacks any writes that never left east")
@@ -150,12 +158,12 @@ func TestUndoAfterAnInterruptionAndAnotherTimeBringsTheOriginalDataBack(t *testi
 }
 
 func TestOtherCommandsRemoveTheCloneOfAPointThatAKillHasLeft(t *testing.T) {
-	for _, write := range []string{"west: save", "west: reveal"} {
+	for write, next := range map[string]drtest.Action{"west: save": drtest.ToWest, "west: reveal": drtest.DiscardEast} {
 		drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 			d := withDamage(w, "a")
 			w.KillAfter(write, drtest.ForceWestAsOf(d.before))
 			require.True(t, w.West.ImageNamed(savedImageOf("a")).Exists(), write)
-			w.Command().Must(drtest.DiscardEast)
+			w.Command().Must(next)
 			require.False(t, w.West.ImageNamed(savedImageOf("a")).Exists(), write)
 		})
 	}
@@ -184,20 +192,84 @@ func TestAReleasedVolumeIsAdvisedToGoBackToo(t *testing.T) {
 	})
 }
 
-func TestGoingBackAgainKeepsWhatWasWrittenSince(t *testing.T) {
+func TestTheSameCommandNeverTakesBackAVolumeThatItHasFinished(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		d := withDamage(w, "a", "b")
-		w.Command().Must(drtest.ForceWestAsOf(d.before))
+		w.Command("a").Must(drtest.ForceWestAsOf(d.before))
 		time.Sleep(time.Hour)
-		written, unchanged := w.West.Write("a", "since"), w.West.Read("b")
+		w.West.RunPod("a")
+		written := w.West.Write("a", "since")
 		output := w.Command().Must(drtest.ForceWestAsOf(d.before))
+		drtest.RequireData(t, written, w.West.Read("a"), output)
+		drtest.RequireData(t, d.good, w.West.Read("b"), output)
+		require.Contains(t, output, "a: the data that an earlier run has discarded is kept")
+
+		again := d.before.Add(time.Second)
+		require.Contains(t, output, "To go back to that point once more, use --as-of "+volume.FormatAsOf(again))
+		w.West.Remove(&corev1.Pod{Namespace: "shop", Name: "of-a"})
+		output = w.Command("a").Must(drtest.ForceWestAsOf(again))
 		drtest.RequireData(t, d.good, w.West.Read("a"), output)
-		drtest.RequireData(t, unchanged, w.West.Read("b"), output)
-		require.Contains(t, output, "b: the data that an earlier run has discarded is kept")
 		output = w.Command().Must(drtest.UndoOf(t, output))
 		drtest.RequireData(t, written, w.West.Read("a"), output)
 		w.Command().Must(drtest.UndoOf(t, output))
 		drtest.RequireData(t, d.good, w.West.Read("a"), "the undo of the undo")
+	})
+}
+
+func TestForceWithoutATimeNeverMixesItsDataWithThatOfAKilledCommand(t *testing.T) {
+	for write, isKilled := 1, true; isKilled; write++ {
+		drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+			d, killed := withDamage(w, "a", "b"), w.Command()
+			w.Disaster()
+			killed.LastWrite = write
+			isKilled = drtest.ForceWestAsOf(d.before)(killed) != nil
+			about := fmt.Sprint("after ", killed.Written)
+			if err := drtest.ForceWest(w.Command()); err != nil {
+				require.ErrorContains(t, err, volume.AsOfFlags(d.before), about)
+				w.Command().Must(drtest.ForceWestAsOf(d.before))
+				drtest.RequireData(t, d.good, w.West.Read("a"), about)
+			}
+			drtest.RequireData(t, w.West.Read("a"), w.West.Read("b"), about)
+		})
+	}
+}
+
+func TestNewestCopyCanBeChosenUntilAKilledCommandHasPromotedIt(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		d := withDamage(w, "a")
+		w.KillAfter("west: save", drtest.ForceWestAsOf(d.before))
+		_ = w.Command().RequireDoubt(drtest.ForceWest, volume.InterruptedDoubt, "a")
+		w.Command().Accepting(volume.InterruptedDoubt).Must(drtest.ForceWest)
+		w.West.RequireUsable("a", d.bad)
+		w.Command().Must(drtest.ForceWestAsOf(d.before))
+		w.West.RequireUsable("a", d.good)
+	})
+}
+
+func TestRewriteWaitsWhileTheImageIsReadOnly(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		d, c := withDamage(w, "a"), w.Command()
+		drtest.HalfCopy(w)
+		refusals := 0
+		c.Before = func(_ *drtest.Site, request string) error {
+			if !strings.HasPrefix(request, "restore ") || refusals == 3 {
+				return nil
+			}
+			refusals++
+			return rbd.Error{Message: "[errno 30] RBD read-only image", Number: rbd.ReadOnly}
+		}
+		require.Contains(t, c.Must(drtest.ForceWest), "waiting: write the saved data back")
+		w.West.RequireUsable("a", d.bad)
+	})
+}
+
+func TestForceSaysToRunItAgainIfItLeavesAnImageHidden(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		drtest.HalfCopy(w.WithProtected("a"))
+		c := w.Command()
+		c.FailRequests("restore pool")
+		require.Error(t, drtest.ForceWest(c))
+		require.Contains(t, c.Output(), "To finish, run the same command again")
 	})
 }
 

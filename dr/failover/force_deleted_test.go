@@ -94,7 +94,7 @@ func TestDeletedVolumeComesBackAndCanBeProtectedAgain(t *testing.T) {
 func TestUndeletionEndsCorrectlyAfterAKillAtEachWrite(t *testing.T) {
 	t.Parallel()
 	withEachDeletion(t, func(t *testing.T, w *drtest.World, lose drtest.Deletion) {
-		const maxWrites = 8
+		const maxWrites = 10
 		var names []string
 		for write := 1; write <= maxWrites; write++ {
 			names = append(names, fmt.Sprint("killed", write))

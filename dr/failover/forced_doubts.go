@@ -16,46 +16,46 @@ import (
 )
 
 // This file has the doubts that keep a forced failover from handing out a volume, unless the user accepts them. The
-// doubt about a consistency group is in forced_sets.go.
+// doubts that depend on which data it gets come from package state.
 
 // findDoubts adds the doubts that don't depend on which data the volume gets.
-func (p *Promoter) findDoubts(ctx context.Context, t *Promotion) error {
-	if err := p.doubtIfTakenOver(ctx, t); err != nil {
+func (f *forcedFailover) findDoubts(ctx context.Context, t *promotion) error {
+	if err := f.doubtIfTakenOver(ctx, t); err != nil {
 		return err
 	}
 	if t.Image.IsPrimary() {
 		return nil
 	}
-	p.doubtIfInUse(ctx, t)
-	if t.InLost == nil && t.Owner.Release == nil && p.takenNames.Has(t.Owner.Key) {
+	f.doubtIfInUse(ctx, t)
+	if t.inLost == nil && t.Owner.Release == nil && f.takenNames.Has(t.Owner.Key) {
 		t.Owner.AddDoubt(volume.Doubt{
 			Kind: volume.OutdatedDoubt,
 			Text: fmt.Sprintf("the PVC of this name in %s has another volume, of which %s has no copy, so this is "+
-				"the data of an earlier PVC", p.Lost.Name, t.Cluster.Name),
+				"the data of an earlier PVC", f.lost.Name, t.Cluster.Name),
 		})
 	}
 	return nil
 }
 
 // doubtIfTakenOver doubts an image that the application has left behind for the other cluster.
-func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Promotion) error {
+func (f *forcedFailover) doubtIfTakenOver(ctx context.Context, t *promotion) error {
 	record, err := t.failoverInLost(ctx)
 	if err != nil {
 		return err
 	}
 	doubt := volume.Doubt{
 		Kind:    volume.OutdatedDoubt,
-		Remedy:  fmt.Sprintf("To bring the data of %s to %s, resync first", p.Lost.Name, t.Cluster.Name),
-		Command: p.RecommendResync(t.Cluster.Name, p.Lost.Name),
+		Remedy:  fmt.Sprintf("To bring the data of %s to %s, resync first", f.lost.Name, t.Cluster.Name),
+		Command: f.RecommendResync(t.Cluster.Name, f.lost.Name),
 	}
 	switch {
 	case record != nil && record.HasTakenOverFrom(t.Side):
 		doubt.Text = fmt.Sprintf("%[1]s took it over by force at %[2]s, and %[3]s hasn't been resynced since. %[1]s "+
-			"has the newer data, and %[3]s only has that from before the failover", p.Lost.Name,
+			"has the newer data, and %[3]s only has that from before the failover", f.lost.Name,
 			record.At.UTC().Format(time.RFC3339), t.Cluster.Name)
 	case t.Image.IsPrimary() && t.LastForcedFailover() == nil && t.isPrimaryInLost(ctx):
 		doubt.Text = fmt.Sprintf("it is also primary in %[1]s, and nothing shows that %[2]s took it over, so %[1]s "+
-			"may have the newer data", p.Lost.Name, t.Cluster.Name)
+			"may have the newer data", f.lost.Name, t.Cluster.Name)
 	default:
 		return nil
 	}
@@ -67,10 +67,10 @@ func (p *Promoter) doubtIfTakenOver(ctx context.Context, t *Promotion) error {
 // doubtIfNothingMoves doubts volumes that are all primary already, while nothing is known about the other cluster. The
 // user expects the application to be there, so a failover that this cluster has never heard of may have moved it. That
 // doesn't apply beside volumes that do move, because a pair of clusters can mirror in both directions.
-func (p *Promoter) doubtIfNothingMoves(_ context.Context, promotions []*Promotion) error {
-	hasMoved := func(t *Promotion) bool { return t.Image.Phase() != rbd.Primary || t.LastForcedFailover() != nil }
+func (f *forcedFailover) doubtIfNothingMoves(promotions []*promotion) {
+	hasMoved := func(t *promotion) bool { return t.Image.Phase() != rbd.Primary || t.LastForcedFailover() != nil }
 	if slices.ContainsFunc(promotions, hasMoved) {
-		return nil
+		return
 	}
 	for _, t := range promotions {
 		if t.Peer != nil || t.isOutdated {
@@ -81,22 +81,21 @@ func (p *Promoter) doubtIfNothingMoves(_ context.Context, promotions []*Promotio
 			Kind: volume.OutdatedDoubt,
 			Text: fmt.Sprintf("it is already primary in %[1]s without a forced failover, and its image in %[2]s can't "+
 				"be read. If %[2]s has taken it over in the meantime, %[1]s only has the data from before that",
-				t.Cluster.Name, p.Lost.Name),
+				t.Cluster.Name, f.lost.Name),
 			Remedy: fmt.Sprintf("If the application last ran in %s, it doesn't need a failover", t.Cluster.Name),
 		})
 	}
-	return nil
 }
 
 // failoverInLost returns the record of a forced failover to the other cluster, or nil. If that cluster doesn't answer,
 // it is the one that the volume agent has last seen there.
-func (t *Promotion) failoverInLost(ctx context.Context) (*volume.FailoverRecord, error) {
+func (t *promotion) failoverInLost(ctx context.Context) (*volume.FailoverRecord, error) {
 	if t.Peer != nil && !t.Peer.Image.IsPrimary() && !t.Peer.Image.Newest().IsOwn() {
 		// Its image is a copy, so it has no data of its own.
 		return nil, nil
 	}
-	if t.InLost != nil {
-		return t.InLost.RecordedFailover(), nil
+	if t.inLost != nil {
+		return t.inLost.RecordedFailover(), nil
 	}
 	learned, err := observe.Omap(ctx, t.Side, records.PeerImages.Object)
 	return volume.ParseFailoverRecord(records.ImageIn(learned, t.ImageName, t.Image.Mirroring.GlobalID).ForcedFailover),
@@ -104,7 +103,7 @@ func (t *Promotion) failoverInLost(ctx context.Context) (*volume.FailoverRecord,
 }
 
 // isPrimaryInLost goes by the last report of the other cluster's rbd-mirror if its Ceph doesn't answer.
-func (t *Promotion) isPrimaryInLost(ctx context.Context) bool {
+func (t *promotion) isPrimaryInLost(ctx context.Context) bool {
 	if t.Peer != nil {
 		return t.Peer.Image.IsPrimary()
 	}
@@ -114,19 +113,19 @@ func (t *Promotion) isPrimaryInLost(ctx context.Context) bool {
 }
 
 // doubtIfInUse doubts a volume that a pod in the other cluster uses, or may use.
-func (p *Promoter) doubtIfInUse(ctx context.Context, t *Promotion) {
+func (f *forcedFailover) doubtIfInUse(ctx context.Context, t *promotion) {
 	doubt := volume.Doubt{
 		Kind: volume.InUseDoubt,
 		Remedy: fmt.Sprintf("If Ceph works in %s, stop the application there, and fail over without --force, which "+
-			"doesn't lose any data", p.Lost.Name),
+			"doesn't lose any data", f.lost.Name),
 	}
-	switch pod, err := p.podInLost(ctx, t); {
+	switch pod, err := f.podInLost(ctx, t); {
 	case err != nil:
 		doubt.Text = fmt.Sprintf("%s still answers, but it is unknown whether a pod there uses the volume (%v)",
-			p.Lost.Name, err)
+			f.lost.Name, err)
 	case pod != "":
 		doubt.Text = fmt.Sprintf("%s still answers, and pod %s uses the volume there. Whatever that pod writes won't "+
-			"reach %s", p.Lost.Name, pod, t.Cluster.Name)
+			"reach %s", f.lost.Name, pod, t.Cluster.Name)
 	default:
 		return
 	}
@@ -135,40 +134,19 @@ func (p *Promoter) doubtIfInUse(ctx context.Context, t *Promotion) {
 
 // podInLost returns the name of a pod that uses the volume in the other cluster, or "" if there is none or that cluster
 // is down.
-func (p *Promoter) podInLost(ctx context.Context, t *Promotion) (string, error) {
-	if volume.IsDenied(p.Lost.Err) {
-		return "", p.Lost.Err
+func (f *forcedFailover) podInLost(ctx context.Context, t *promotion) (string, error) {
+	if volume.IsDenied(f.lost.Err) {
+		return "", f.lost.Err
 	}
-	if t.InLost == nil || !t.InLost.IsBound() {
+	if t.inLost == nil || !t.inLost.IsBound() {
 		return "", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	pods, err := p.Lost.Pods(ctx, t.InLost.Claim.Namespace)
-	i := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pvc.Uses(pod, t.InLost.Claim.Name) })
+	pods, err := f.lost.Pods(ctx, t.inLost.Claim.Namespace)
+	i := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pvc.Uses(pod, t.inLost.Claim.Name) })
 	if i < 0 {
 		return "", err
 	}
 	return pods[i].Name, nil
-}
-
-// doubtIfDamaged doubts the newest copy, or the part of a set that the volume gets instead.
-func (t *Promotion) doubtIfDamaged() {
-	last := t.Owner.Verification
-	switch {
-	case t.Image.IsPrimary():
-		// The user has decided about its data before.
-	case last != nil && last.Result == volume.Different:
-		t.Owner.AddDoubt(volume.Doubt{Kind: volume.DamagedDoubt, Text: last.DescribeDamage()})
-	case t.setPoint != nil:
-		t.DoubtIfPointDamaged(*t.setPoint)
-	}
-}
-
-// DoubtIfPointDamaged doubts a recovery point that can have the damage which a verification has found.
-func (t *Promotion) DoubtIfPointDamaged(point records.Point) {
-	if point.IsDamaged || t.Owner.Verification.MayHaveDamaged(point.Time) {
-		t.Owner.AddDoubt(volume.Doubt{Kind: volume.DamagedDoubt, Text: fmt.Sprintf("a verification has found damage "+
-			"in the copy, which the data of %s can have too", point.DataTime)})
-	}
 }

@@ -10,44 +10,18 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
-	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// finishPromotion makes a primary image writable if its promotion was killed just before the end.
-func (p *Promoter) finishPromotion(ctx context.Context, t *Promotion) error {
-	ctx = p.ForLongRequest(ctx)
-	if err := t.readPromoted(ctx); err != nil {
-		return err
-	}
-	if !t.Image.HasReadOnlyFlag() {
-		return nil
-	}
-	// The promotion can also still be running.
-	if err := observe.CheckNoClient(ctx, t.Side); err != nil {
-		return err
-	}
-	return p.Change(ctx, t.Side, "finish an interrupted promotion",
-		func() error { return t.Pool().EndPromotion(ctx, t.OpenName()) })
-}
-
-// readPromoted reads an image that has been promoted, and refuses it if it is no longer primary.
-func (t *Promotion) readPromoted(ctx context.Context) error {
-	if err := observe.ReadImage(ctx, t.Side); err != nil {
-		return err
-	}
-	if !t.Image.IsPrimary() {
-		return obstacle.Refuse("another client has demoted or removed its image in %s after the promotion. Check "+
-			"volume status, and run this command again", t.Cluster.Name)
-	}
-	return nil
-}
-
 // endSharedHistory replaces the snapshots of an image that was promoted from a complete copy of its peer's demotion.
 // Ceph would take that for a planned failover and let the peer follow, although nothing has checked the peer for writes
-// after its demotion.
-func (p *Promoter) endSharedHistory(ctx context.Context, t *Promotion) error {
+// after its demotion. After a kill before this write, only the annotation tells the other commands that the peer needs a
+// resync.
+func (f *forcedFailover) endSharedHistory(ctx context.Context, t *promotion) error {
 	record := t.LastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
 		return nil
@@ -58,59 +32,103 @@ func (p *Promoter) endSharedHistory(ctx context.Context, t *Promotion) error {
 	if !slices.ContainsFunc(t.Image.Snapshots, isPeersDemotion) {
 		return nil
 	}
-	return p.Change(ctx, t.Side, "end the history that it shares with the other cluster",
-		func() error { return t.Pool().ReplaceSnapshots(p.ForLongRequest(ctx), t.OpenName()) })
+	return f.Change(ctx, t.Side, "end the history that it shares with the other cluster",
+		func() error { return t.Pool().ReplaceSnapshots(f.ForLongRequest(ctx), t.OpenName()) })
 }
 
-// HandToPods tells the user that the volume is ready, and removes what could delay its pods.
-func (p *Promoter) HandToPods(ctx context.Context, t *Promotion) error {
+// handToPods tells the user that the volume is ready, and removes what could delay its pods.
+func (f *forcedFailover) handToPods(ctx context.Context, t *promotion) error {
 	if t.usableErr != nil {
 		// The user is told to delete the PersistentVolume, so the next run has to find it in the image. It is missing
 		// there if the mirroring was set up by hand.
-		if err := change.StorePVInImage(p.ForLongRequest(ctx), p.Runner, t.Side); err != nil {
+		if err := change.StorePVInImage(f.ForLongRequest(ctx), f.Runner, t.Side); err != nil {
 			return err
 		}
 	}
-	p.ShowWithheldOf(t)
-	p.Conclude(t, "primary in %s", t.Cluster.Name)
-	prepareForPods(ctx, p.Runner, t.Side)
+	f.ShowWithheldOf(t)
+	f.Conclude(t, "primary in %s", t.Cluster.Name)
+	prepareForPods(ctx, f.Runner, t.Side)
 	if t.claimErr == nil && t.HasClaim() {
 		t.claimErr = t.CheckStillClaimed(ctx)
 	}
-	if t.DeferredErr() == nil {
-		p.handover.markReady(ctx, t.Side)
+	if t.deferredErr() == nil {
+		f.handover.markReady(ctx, t.Side)
 	}
 	return nil
 }
 
-// Schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept.
-func (p *Promoter) Schedule(ctx context.Context, t *Promotion) error {
-	ctx = p.ForLongRequest(ctx)
+// schedule gives the image its snapshot schedule, and reports the problems that earlier steps have kept, because those
+// never keep an image from being promoted.
+func (f *forcedFailover) schedule(ctx context.Context, t *promotion) error {
+	ctx = f.ForLongRequest(ctx)
 	ensure := change.EnsureSchedule
-	if t.IsUnscheduled {
+	if t.isUnscheduled {
 		// EnsureSchedule would go by the schedules from the beginning of the run.
 		ensure = change.AddSchedule
 	}
 	interval := t.Interval()
-	if t.WasPrimary() {
+	if t.wasPrimary() {
 		interval = observe.CurrentInterval(ctx, t.Side)
 	}
-	return errors.Join(ensure(ctx, p.Runner, t.Side, interval), t.DeferredErr())
+	return errors.Join(ensure(ctx, f.Runner, t.Side, interval), f.sendPoint(ctx, t), t.deferredErr())
 }
 
-// WarnOfClosedWayBack tells the user if the volumes that are now primary can't be mirrored to the lost cluster when it
+// sendPoint takes a mirror snapshot of an image that has gone back to the point that the user has asked for. A peer that
+// follows the image would otherwise keep the discarded data until the next scheduled snapshot.
+func (f *forcedFailover) sendPoint(ctx context.Context, t *promotion) error {
+	mayBeInUse := t.found == rbd.Primary && t.discarded == nil
+	if f.wish.IsNewest() || mayBeInUse {
+		return nil
+	}
+	pool, err := observe.PoolInfo(ctx, t.Side)
+	// Ceph only takes a mirror snapshot if the pool sends to a peer.
+	if !slices.ContainsFunc(pool.Peers, func(p rbd.MirrorPeer) bool { return p.Direction != rbd.OnlyReceives }) {
+		return err
+	}
+	return change.Mirroring(ctx, f.Runner, t.Side, "take a snapshot", "snapshot")
+}
+
+// showUndo says how to get back the data that has been discarded for a point.
+func (f *forcedFailover) showUndo(promotions []*promotion) {
+	for _, t := range volume.Filter(promotions, func(t *promotion) bool { return t.choice.Source == state.Point }) {
+		undo := func(p records.PointSummary) string {
+			return "run the failover with only " + t.Owner.Arguments() + " " + volume.AsOfFlags(points.UndoTime(p))
+		}
+		show := func(what string, p records.PointSummary) {
+			f.Say(t, "%s is kept as a recovery point, which lacks any writes that never left %s. To get that data "+
+				"back, %s", what, f.lost.Name, undo(p))
+		}
+		switch {
+		case !t.choice.IsDefault:
+			for _, p := range t.discardedEarlier() {
+				show("the data that an earlier run has discarded", p)
+			}
+			if t.discarded != nil {
+				show("the data that it had in "+t.Cluster.Name, *t.discarded)
+			}
+		case t.discarded == nil:
+		case f.IsSummedUp():
+			// Few users will want the newest copies of a whole site, so only the report has this.
+			t.Owner.Notes = append(t.Owner.Notes, "to get its newest copy instead of the set, "+undo(*t.discarded))
+		default:
+			f.Say(t, "to get its newest copy instead of the set, %s", undo(*t.discarded))
+		}
+	}
+}
+
+// warnOfClosedWayBack tells the user if the volumes that are now primary can't be mirrored to the lost cluster when it
 // returns.
-func (p *Promoter) WarnOfClosedWayBack(ctx context.Context, promotions []*Promotion) {
+func (f *forcedFailover) warnOfClosedWayBack(ctx context.Context, promotions []*promotion) {
 	for _, t := range promotions {
-		isPromoted := t.Image.IsPrimary() || p.DryRun
+		isPromoted := t.Image.IsPrimary() || f.DryRun
 		if !isPromoted || !observe.OnlyReceives(ctx, t.Side) {
 			continue
 		}
-		back := volume.Pair{From: t.Side, To: cmp.Or(t.Peer, p.Lost.EmptySide())}
-		p.WarnOfAll([]advice.Warning{{
+		back := volume.Pair{From: t.Side, To: cmp.Or(t.Peer, f.lost.EmptySide())}
+		f.WarnOfAll([]advice.Warning{{
 			Text: fmt.Sprintf("The way back is closed for pool %s, so its volumes aren't mirrored to %s.", t.PoolName,
-				p.Lost.Name),
-			Remedy:  fmt.Sprintf("Once %s is back and you trust it, open the way back before you resync", p.Lost.Name),
+				f.lost.Name),
+			Remedy:  fmt.Sprintf("Once %s is back and you trust it, open the way back before you resync", f.lost.Name),
 			Command: observe.OpenWay(back),
 		}})
 	}

@@ -23,11 +23,11 @@ import (
 
 // readLostClaims returns the PVCs that the lost cluster is known to have had. It relies on what the survivor last
 // learned, except for the PVCs and the images that the lost cluster's API server still shows.
-func (p *Promoter) readLostClaims(ctx context.Context, survivor *volume.Inventory) []records.ImageClaim {
-	if err := observe.CheckNamespaces(ctx, p.Lost); err != nil {
-		p.Warn("%v", err)
+func (f *forcedFailover) readLostClaims(ctx context.Context, survivor *volume.Inventory) []records.ImageClaim {
+	if err := observe.CheckNamespaces(ctx, f.lost); err != nil {
+		f.Warn("%v", err)
 	}
-	claims := observe.ClaimsOf(ctx, p.Lost)
+	claims := observe.ClaimsOf(ctx, f.lost)
 	recorded, images := map[types.NamespacedName]records.ImageClaim{}, sets.New[volume.Location]()
 	for _, claim := range claims {
 		images.Insert(claim.Image)
@@ -39,14 +39,14 @@ func (p *Promoter) readLostClaims(ctx context.Context, survivor *volume.Inventor
 		}
 		learned, err := observe.Omap(ctx, pool, records.PeerImages.Object)
 		if err != nil {
-			p.Warn("it is unknown whether %s had PVCs without a copy: %v", p.Lost.Name, err)
+			f.Warn("it is unknown whether %s had PVCs without a copy: %v", f.lost.Name, err)
 		}
 		for _, claim := range describedClaims(learned, pool.PoolName) {
 			key := client.ObjectKeyFromObject(claim)
 			// Each pool has the same list, but only describes its own images.
 			_, isListed := recorded[key]
 			isNews := !isListed || claim.Image.PoolName == pool.PoolName
-			if isNews && p.Lost.Claims[key] == nil && !images.Has(claim.Image) {
+			if isNews && f.lost.Claims[key] == nil && !images.Has(claim.Image) {
 				recorded[key] = claim
 			}
 		}
@@ -110,7 +110,7 @@ func followRenames(ctx context.Context, survivor *volume.Inventory, claims []rec
 
 // accountFor tells the user about each selected PVC of the lost cluster that the failover doesn't bring back. It
 // returns the PVCs whose data isn't in a volume of their name.
-func (p *Promoter) accountFor(
+func (f *forcedFailover) accountFor(
 	ctx context.Context, claims []records.ImageClaim, survivor *volume.Inventory, found []*volume.Volume,
 ) sets.Set[types.NamespacedName] {
 	sides, selected, inUse := sidesByImage(survivor), map[string]*volume.Volume{}, sets.New[types.NamespacedName]()
@@ -125,8 +125,8 @@ func (p *Promoter) accountFor(
 	for _, claim := range claims {
 		key, v := client.ObjectKeyFromObject(claim), selected[claim.Image.Spec()]
 		// A record without an image can be older than the protection.
-		mayBeProtected := claim.Image == volume.Location{} && p.Lost.Claims[key] == nil && inUse.Has(key)
-		if isFound := v != nil && v.Key == key; isFound || mayBeProtected || !p.Selects(claim.PersistentVolumeClaim) {
+		mayBeProtected := claim.Image == volume.Location{} && f.lost.Claims[key] == nil && inUse.Has(key)
+		if isFound := v != nil && v.Key == key; isFound || mayBeProtected || !f.Selects(claim.PersistentVolumeClaim) {
 			continue
 		}
 		taken.Insert(key)
@@ -135,16 +135,16 @@ func (p *Promoter) accountFor(
 			s = v.From
 		}
 		if whereabouts := describeCopy(ctx, claim, s, survivor); whereabouts != "" {
-			warnings = append(warnings, advice.Warning{Subject: p.Label(key), Text: whereabouts})
+			warnings = append(warnings, advice.Warning{Subject: f.Label(key), Text: whereabouts})
 		} else {
 			withoutCopy[key.Namespace] = append(withoutCopy[key.Namespace], key.Name)
 		}
 	}
 	slices.SortFunc(warnings, func(a, b advice.Warning) int { return strings.Compare(a.Subject, b.Subject) })
-	p.WarnOfAll(warnings)
+	f.WarnOfAll(warnings)
 	for _, namespace := range slices.Sorted(maps.Keys(withoutCopy)) {
-		p.Warn("the failover can't recover these PVCs of namespace %s, which had no copy when %s last heard "+
-			"from %s: %s", namespace, survivor.Name, p.Lost.Name, volume.ListClaims(withoutCopy[namespace], p.Verbose))
+		f.Warn("the failover can't recover these PVCs of namespace %s, which had no copy when %s last heard "+
+			"from %s: %s", namespace, survivor.Name, f.lost.Name, volume.ListClaims(withoutCopy[namespace], f.Verbose))
 	}
 	return taken
 }

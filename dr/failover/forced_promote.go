@@ -3,140 +3,68 @@ package failover
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// recordFailover annotates the PersistentVolume, and creates the objects that are missing. It keeps its errors for the
-// last step, because a write that Kubernetes denies is no reason to leave the image behind.
-func (p *Promoter) recordFailover(ctx context.Context, t *Promotion) {
-	annotations := map[string]string{v1alpha1.ReleasedAnnotation: ""}
-	switch record := t.LastForcedFailover(); {
-	case !t.Image.IsPrimary():
-		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
-		maps.Copy(annotations, t.UnusedAnnotation())
-	case t.isOutdated:
-		// The image is about to get writes that a resync in the usual direction would discard.
-		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(t.newRecord(time.Now()))
-	case record != nil && record.IsUndeleting:
-		record.IsUndeleting = false
-		annotations[v1alpha1.ForcedFailoverAnnotation] = pvc.Encode(record)
+// hide takes the first steps of a rewrite for a volume that gets a point.
+func (f *forcedFailover) hide(ctx context.Context, t *promotion) error {
+	d := &t.delivery
+	if err := hideForPoint(ctx, f.Runner, d); err != nil {
+		return err
 	}
-	if t.volumeErr = t.DeleteFormerClaim(ctx, p.Writer(t.Side)); t.volumeErr == nil {
-		t.volumeErr = change.WritePV(ctx, p.Runner, t.Side, annotations)
+	// No peer follows the copies of a set after their promotion, so a disaster doesn't have to depend on the mgr.
+	pausesSchedule := d.choice.GoesBack() && !d.choice.IsDefault && d.Image.Exists()
+	if err := recordChoice(ctx, f.Runner, d, d.Image.ID, d.choice.IsWritten); err != nil || !pausesSchedule {
+		return err
 	}
-	if t.volumeErr == nil && t.usableErr == nil && t.HasPV() {
-		t.volumeErr = change.WriteCSIRecord(ctx, p.Runner, t.Side)
-	}
-	switch {
-	case !t.IsDisplaced():
-	case t.Owner.Release != nil && p.NamesVolumeOf(t.Owner):
-		t.claimErr = obstacle.Refuse("another volume has its PVC in %s. To give the PVC to this one, run volume "+
-			"rebind %[1]s %s", t.Cluster.Name, t.Owner.Arguments())
-	case p.deletedNames.Has(t.Owner.Key):
-		t.claimErr = obstacle.Refuse("two volumes have had its PVC name, and the images of one of them were deleted. "+
-			"The other one may be an empty replacement. If this is the one that the application needs, run volume "+
-			"rebind %s %s", t.Cluster.Name, t.Owner.Arguments())
-	default:
-		// The advice depends on the PersistentVolume, which may only just have been written.
-		t.claimErr = t.CheckClaimName()
-	}
-	hasVolumeToBind := t.HasPV() || p.DryRun
-	if t.claimErr == nil && hasVolumeToBind {
-		t.claimErr = t.WriteClaim(ctx, p.Writer(t.Side))
-	}
+	return unschedule(ctx, f.Runner, d)
 }
 
-// recordDataTime corrects the annotation of the failover after the image has been given other data. Like
-// recordFailover, it keeps its error for the last step.
-func (p *Promoter) recordDataTime(ctx context.Context, t *Promotion, at rbd.DataTime) {
-	record := t.LastForcedFailover()
-	if record == nil {
-		record = &volume.FailoverRecord{At: time.Now().UTC().Truncate(time.Second), ImageID: t.Image.ID}
-	}
-	record.Data = at
-	if t.volumeErr == nil {
-		t.volumeErr = change.WritePV(ctx, p.Runner, t.Side,
-			map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)})
-	}
-}
-
-func (t *Promotion) newRecord(now time.Time) volume.FailoverRecord {
-	complete, _ := t.Image.NewestComplete()
-	record := volume.FailoverRecord{
-		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.DataTime,
-		UnfinishedSnapshots: t.unfinishedSnapshots, WasOutdated: t.isOutdated,
-	}
-	if t.needsUndeletion() {
-		record.ImageID, record.Snapshot, record.IsUndeleting = t.undeletion.ImageID, 0, true
-		return record
-	}
-	if last := t.Image.NewestNonOrphan(); !last.IsOwn() && last.IsDemotion() {
-		record.PeerDemoted = rbd.ParseTime(last.Timestamp)
-	} else if earlier := t.LastForcedFailover(); earlier != nil && last.IsOwn() {
-		record.PeerDemoted = earlier.PeerDemoted
-	}
-	return record
-}
-
-// saveData saves the right data of a half-copied image, before the promotion deletes the snapshot that has it. For
-// any other copy that goes back to a set, it saves that data, so that a set that is unusable leaves the copy as it is.
-func (p *Promoter) saveData(ctx context.Context, t *Promotion) error {
-	switch {
-	case t.recovery != nil:
-		return save(p.ForLongRequest(ctx), p.Runner, t.Side, *t.recovery)
-	case t.setPoint != nil && t.needsPromotion():
-		if err := p.saveSetPoint(ctx, t); err != nil {
-			return fmt.Errorf("%w. If that fails again, annotate the namespace in %s with %s=false to get its newest "+
-				"copy, which may not fit together with the other volumes", err, t.Cluster.Name,
-				v1alpha1.ConsistencyGroupAnnotation)
-		}
-	}
-	return nil
-}
-
-// beginPromotions records the failover and saves the data of all volumes in the background, and then gets rbd-mirror
+// prepareAll records the failover and saves the data of all volumes in the background, and then gets rbd-mirror
 // out of the way if its peers are gone.
 //
 // That order matters. The restart ends the reports with the exact time of each copy, and if the link returns, the new
 // daemon can replace the snapshot of an interrupted transfer. But Ceph 18 saves an image by copying it, which the other
 // volumes can't wait for, so the restart goes ahead after preparationTimeout.
-func (p *Promoter) beginPromotions(ctx context.Context, promotions []*Promotion) error {
-	p.fence, p.handover = newFence(p.Runner), newHandover(p.Runner)
-	p.deletedNames = sets.New[types.NamespacedName]()
-	for _, t := range volume.Filter(promotions, (*Promotion).needsUndeletion) {
-		if len(p.Namesakes(t.Owner)) > 0 {
-			p.deletedNames.Insert(t.Owner.Key)
+func (f *forcedFailover) prepareAll(ctx context.Context, promotions []*promotion) error {
+	f.retireStaying(ctx)
+	f.fence, f.handover = newFence(f.Runner), newHandover(f.Runner)
+	f.deletedNames = sets.New[types.NamespacedName]()
+	for _, t := range promotions {
+		if t.way() == state.Create && len(f.Namesakes(t.Owner)) > 0 {
+			f.deletedNames.Insert(t.Owner.Key)
 		}
 	}
 	var copies []*volume.Side
-	bySpeed := map[bool][]*Promotion{}
+	bySpeed := map[bool][]*promotion{}
 	for _, t := range promotions {
-		t.prepared, t.isSlow = make(chan struct{}), t.recovery != nil || t.isCopiedBack()
+		isCopiedBack := !t.Image.Exists() && t.choice.Origin.NeedsCopy
+		t.prepared, t.isSlow = make(chan struct{}), t.Newest.Source == state.HalfCopy || isCopiedBack
 		bySpeed[t.isSlow] = append(bySpeed[t.isSlow], t)
-		if t.needsPromotion() {
+		if t.isCopy() {
 			copies = append(copies, t.Side)
 		}
 	}
 	for _, group := range bySpeed {
-		go volume.CallConcurrently(volume.MaxParallel, group, func(t *Promotion) error {
+		go volume.CallConcurrently(volume.MaxParallel, group, func(t *promotion) error {
 			defer close(t.prepared)
-			t.preparationErr = p.prepare(ctx, t)
+			t.preparationErr = f.prepare(ctx, t)
 			return nil
 		})
 	}
@@ -156,32 +84,54 @@ func (p *Promoter) beginPromotions(ctx context.Context, promotions []*Promotion)
 	if time.Since(asked) > answerValidity {
 		blockers = findHopeless(ctx, copies)
 	}
-	p.fence.remove(ctx, blockers)
+	f.fence.remove(ctx, blockers)
 	return nil
 }
 
-func (p *Promoter) prepare(ctx context.Context, t *Promotion) error {
-	if t.needsUndeletion() {
+// prepare does everything that has to come before the promotion of a volume.
+func (f *forcedFailover) prepare(ctx context.Context, t *promotion) error {
+	ctx = f.ForLongRequest(ctx)
+	if t.choice.Source != state.Point && t.Restore.Exists() && (t.isCopy() || !t.Image.Exists()) {
+		// The record would describe data that the volume no longer has.
+		if err := points.ForgetRestore(ctx, f.Runner, t.Side); err != nil {
+			return err
+		}
+		t.Restore = records.Restore{}
+	}
+	if t.way() == state.Create {
 		// Its record needs the ID of an image that may not exist yet.
 		return nil
 	}
-	if err := p.restrict(ctx, t, t.Image.ID); err != nil {
+	if err := f.restrict(ctx, t, t.Image.ID); err != nil {
 		return err
 	}
-	p.recordFailover(ctx, t)
-	return p.saveData(ctx, t)
-}
-
-func awaitPreparation(_ context.Context, t *Promotion) error {
-	<-t.prepared
-	return t.preparationErr
+	f.recordFailover(ctx, t)
+	if t.Newest.Source == state.HalfCopy {
+		// A point has to wait until that data has been written back, which a dry run doesn't get to.
+		if err := saveHalfCopy(ctx, f.Runner, &t.delivery); err != nil || !f.DryRun {
+			return err
+		}
+	}
+	if !t.choice.GoesBack() || t.found == rbd.Restoring {
+		return nil
+	}
+	// A point that turns out to be unusable now leaves the image as it is.
+	_, err := savePoint(ctx, f.Runner, &t.delivery)
+	if err != nil && t.choice.IsDefault {
+		return fmt.Errorf("%w. If that fails again, annotate the namespace in %s with %s=false to get its newest "+
+			"copy, which may not fit together with the other volumes", err, t.Cluster.Name,
+			v1alpha1.ConsistencyGroupAnnotation)
+	}
+	return err
 }
 
 // promote makes one attempt to promote a copy. A link that still works can deliver more data at any time, so Ceph is
-// only asked to promote the snapshot of the plan. If the copy has moved on, the attempt ends with a pending error, and
-// the next one plans again.
-func (p *Promoter) promote(ctx context.Context, t *Promotion) error {
-	ctx = p.ForLongRequest(ctx)
+// only asked to promote the snapshot that the choice went by. If the copy has moved on, the attempt ends with a pending
+// error, and the next one chooses again. It restarts rbd-mirror if that keeps the image open without any progress.
+//
+// A kill can leave an image that isn't primary yet (rbd.Orphaned), or is primary but not writable (rbd.Promoting). Pods
+// can't mount either.
+func (f *forcedFailover) promote(ctx context.Context, t *promotion) error {
 	before := t.Image
 	if err := observe.ReadImage(ctx, t.Side); err != nil {
 		return err
@@ -190,7 +140,7 @@ func (p *Promoter) promote(ctx context.Context, t *Promotion) error {
 		return nil
 	}
 	hasMoreData := t.Image.NewestNonOrphan() != t.plannedFrom
-	mayBeDamaged := hasMoreData && t.recovery != nil && p.fence.hasRestarted(t.Side)
+	mayBeDamaged := hasMoreData && t.Newest.Source == state.HalfCopy && f.fence.hasRestarted(t.Side)
 	switch {
 	case mayBeDamaged && t.Image.ID == before.ID && !t.canTransferChangeSaved():
 		// A transfer that goes on after a restart can skip an object, so the volume keeps the data that was saved
@@ -198,7 +148,7 @@ func (p *Promoter) promote(ctx context.Context, t *Promotion) error {
 		t.plannedFrom = t.Image.NewestNonOrphan()
 	case hasMoreData:
 		t.wasResumed = t.wasResumed || mayBeDamaged
-		if err := p.planAgain(ctx, t); err != nil {
+		if err := f.chooseAgain(ctx, t); err != nil {
 			return err
 		}
 	}
@@ -206,43 +156,50 @@ func (p *Promoter) promote(ctx context.Context, t *Promotion) error {
 	if t.stuckAt.IsZero() || hasMoreData || t.Image.Progress != before.Progress {
 		t.stuckAt = time.Now().Add(promotionTimeout)
 	}
-	stop := p.unblockWhenStuck(ctx, t)
+	stop := f.unblockWhenStuck(ctx, t)
 	defer stop()
-	return p.promoteAsPlanned(ctx, t)
+	return f.promoteAsPlanned(ctx, t)
 }
 
 // canTransferChangeSaved returns whether rbd-mirror has been copying a user snapshot. Unlike other data, that ends up
 // in the snapshot that was saved.
-func (t *Promotion) canTransferChangeSaved() bool {
+func (t *promotion) canTransferChangeSaved() bool {
 	return slices.ContainsFunc(t.Image.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID > t.plannedComplete })
 }
 
-// planAgain repeats the plan for a copy that has changed. If it has a different result, it shows that and prepares it.
-func (p *Promoter) planAgain(ctx context.Context, t *Promotion) error {
-	from, recovery := t.plannedFrom, t.recovery
+// chooseAgain examines a copy that has changed. If the result is different, it shows that and prepares it.
+func (f *forcedFailover) chooseAgain(ctx context.Context, t *promotion) error {
+	from, recovery := t.plannedFrom, t.Newest.Recovery
 	t.readPeer(ctx)
-	if err := p.plan(ctx, t); err != nil {
+	if err := f.examine(ctx, t); err != nil {
 		return err
 	}
-	if t.plannedFrom == from && ptr.Equal(t.recovery, recovery) {
+	if t.plannedFrom == from && t.Newest.Recovery == recovery {
 		return nil
 	}
-	if t.setPoint != nil && t.hasFinalData() {
-		t.setPoint, t.Set = nil, time.Time{}
-		p.WarnOf(t, "the demotion of its original has arrived, so it keeps that data instead of going back to the set")
+	t.choice = t.choice.Renew(t.Listing)
+	f.showData(t)
+	return f.prepare(ctx, t)
+}
+
+// unblockIfStuck passes on the error of a rewrite. If that has been waiting for promotionTimeout, it also gets
+// rbd-mirror out of the way, which may have opened the image again before it noticed the promotion.
+func (f *forcedFailover) unblockIfStuck(ctx context.Context, t *promotion, err error) error {
+	if rbd.HasNumber(err, rbd.ReadOnly) && time.Now().After(t.stuckAt) {
+		f.fence.remove(ctx, findBlockers(ctx, []*volume.Side{t.Side}))
+		t.stuckAt = time.Now().Add(promotionTimeout)
 	}
-	p.ShowPlan(t)
-	return p.prepare(ctx, t)
+	return err
 }
 
 // unblockWhenStuck gets rbd-mirror out of the way whenever it has held up this promotion for promotionTimeout. stop
 // ends that, and waits for a restart that has begun.
-func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Promotion) (stop func()) {
+func (f *forcedFailover) unblockWhenStuck(ctx context.Context, t *promotion) (stop func()) {
 	attempt, end := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		for time.Now().After(t.stuckAt) || run.Sleep(attempt, time.Until(t.stuckAt)) == nil {
-			p.fence.remove(ctx, findBlockers(ctx, []*volume.Side{t.Side}))
+			f.fence.remove(ctx, findBlockers(ctx, []*volume.Side{t.Side}))
 			t.stuckAt = time.Now().Add(promotionTimeout)
 		}
 	})
@@ -253,20 +210,20 @@ func (p *Promoter) unblockWhenStuck(ctx context.Context, t *Promotion) (stop fun
 }
 
 // promoteAsPlanned makes one attempt to promote a copy, and returns a pending error if another attempt can succeed.
-func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Promotion) error {
-	if err := p.checkIdle(ctx, t); err != nil {
+func (f *forcedFailover) promoteAsPlanned(ctx context.Context, t *promotion) error {
+	if err := f.checkIdle(ctx, t); err != nil {
 		return err
 	}
-	if t.recovery != nil && t.canTransferChangeSaved() {
+	if t.Newest.Source == state.HalfCopy && t.canTransferChangeSaved() {
 		// The transfer may have gone on since the plan, and has only now come to rest.
-		if err := p.planAgain(ctx, t); err != nil {
+		if err := f.chooseAgain(ctx, t); err != nil {
 			return err
 		}
 	}
-	if err := p.hideIfRewritten(ctx, t); err != nil {
+	if err := f.hideIfRewritten(ctx, t); err != nil {
 		return err
 	}
-	err := p.Change(ctx, t.Side, "promote the image by force", func() error {
+	err := f.Change(ctx, t.Side, "promote the image by force", func() error {
 		err := t.Pool().PromoteByForce(ctx, t.OpenName(), t.plannedFrom.ID, t.plannedFrom.Namespace.Complete)
 		if rbd.HasNumber(err, rbd.PoolFull) {
 			return err
@@ -286,14 +243,14 @@ func (p *Promoter) promoteAsPlanned(ctx context.Context, t *Promotion) error {
 
 // checkIdle returns a pending error while a client could still change the image. Ceph waits for rbd-mirror itself,
 // except if the snapshot that the daemon is copying is a demotion.
-func (p *Promoter) checkIdle(ctx context.Context, t *Promotion) error {
+func (f *forcedFailover) checkIdle(ctx context.Context, t *promotion) error {
 	if t.Image.Newest().IsOrphan() {
 		// An earlier promotion can still be running.
 		if err := observe.CheckNoClient(ctx, t.Side); err != nil {
 			return err
 		}
 	}
-	if !t.Image.IsHalfCopied() || p.DryRun {
+	if !t.Image.IsHalfCopied() || f.DryRun {
 		return nil
 	}
 	clients, err := observe.Clients(ctx, t.Side)
@@ -305,13 +262,13 @@ func (p *Promoter) checkIdle(ctx context.Context, t *Promotion) error {
 
 // hideIfRewritten hides an image that doesn't get its final data from the promotion. For a half-copied one, it notes
 // what will have to be written back. For any other image, it undoes what an earlier attempt has prepared.
-func (p *Promoter) hideIfRewritten(ctx context.Context, t *Promotion) error {
-	if t.recovery == nil && t.setPoint == nil {
-		return change.EndRecovery(ctx, p.Runner, t.Side)
+func (f *forcedFailover) hideIfRewritten(ctx context.Context, t *promotion) error {
+	if t.way() == state.Promote {
+		return change.EndRecovery(ctx, f.Runner, t.Side)
 	}
-	if err := change.Hide(ctx, p.Runner, t.Side); err != nil || t.recovery == nil {
+	if err := change.Hide(ctx, f.Runner, t.Side); err != nil || t.Newest.Source != state.HalfCopy {
 		return err
 	}
-	return p.Change(ctx, t.Side, "note which objects will have to be written back",
+	return f.Change(ctx, t.Side, "note which objects will have to be written back",
 		func() error { return t.Pool().NoteDifferences(ctx, t.OpenName(), rbd.SavedName(t.ImageName)) })
 }

@@ -5,15 +5,16 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // restrict gives the image with this ID the volume's restrictions, before that image is promoted or undeleted. A copy
 // usually has them already, so this rarely writes. It never changes a primary image, whose restrictions are the newest.
-func (p *Promoter) restrict(ctx context.Context, t *Promotion, imageID string) error {
-	if t.Peer != nil && !t.needsUndeletion() {
+func (f *forcedFailover) restrict(ctx context.Context, t *promotion, imageID string) error {
+	if t.Peer != nil && t.way() != state.Create {
 		if pair := (volume.Pair{From: t.Peer, To: t.Side}); pair.SendsRestrictions() {
-			return change.ReceiveRestrictions(ctx, p.Runner, pair)
+			return change.ReceiveRestrictions(ctx, f.Runner, pair)
 		}
 	}
 	known, err := observe.Restrictions(ctx, t.Side)
@@ -23,5 +24,5 @@ func (p *Promoter) restrict(ctx context.Context, t *Promotion, imageID string) e
 	if known == t.Image.Restrictions {
 		return nil
 	}
-	return change.SetRestrictions(ctx, p.Runner, t.Side, imageID, known)
+	return change.SetRestrictions(ctx, f.Runner, t.Side, imageID, known)
 }

@@ -47,7 +47,7 @@ import (
 //	wait for the schedule  Nothing.
 //	check again            Nothing.
 //	write the objects      The PV and the PVC exist in the receiving cluster, with the right size and labels. The
-//	                       records of earlier forced failovers are gone.
+//	                       record of an earlier forced failover to that cluster is gone.
 //	demote                 The volume is primary in neither cluster, so no pod can mount it. The demoted image has all
 //	wait for the demotion  data, and this remains true until the promotion.
 //	check for late writes  The result of one more comparison, of the objects that have changed since, is recorded.
@@ -169,24 +169,36 @@ func (f *plannedFailover) checkingSteps() []run.Step[*move] {
 
 // leavingSteps demote the volumes, and make sure that their copies have all data.
 func (f *plannedFailover) leavingSteps() []run.Step[*move] {
+	return slices.Concat(f.transferSteps(f.awaitSourcesUnused), []run.Step[*move]{
+		{Name: "write the objects", Each: f.writePeerObjects},
+		{Name: "demote", All: f.demote},
+	}, f.demotedSteps())
+}
+
+// transferSteps make each copy equal to its original, which is still primary. awaitUnused comes before and after that.
+func (f *plannedFailover) transferSteps(awaitUnused func(context.Context, []*move) error) []run.Step[*move] {
 	checkSnapshot := run.ForVolume[*move](f.Runner, run.CheckSnapshot)
 	// The comparison has no rate limit, because the application is down.
 	repair := verify.Sequence[*move]{
 		Runner: f.Runner, Options: fullRepair(0), Locking: verify.AlreadyLocked, When: f.isCompared,
 	}
 	return slices.Concat([]run.Step[*move]{
-		{Name: "wait until unused", All: f.awaitSourcesUnused, When: isLeaving},
+		{Name: "wait until unused", All: awaitUnused, When: isLeaving},
 		{Name: "take a snapshot", Each: f.snapshot, When: isLeaving},
 		{Name: "wait for the snapshot", Each: checkSnapshot, When: isLeaving},
 	}, repair.Steps(), []run.Step[*move]{
 		{Name: "check the repair", Each: checkHealed, When: f.isCompared},
 		{Name: "wait for the schedule", Each: awaitSchedule, When: isLeaving, NeedsWrites: true},
-		{Name: "check again", All: f.awaitSourcesUnused, When: isLeaving},
-		{Name: "write the objects", Each: f.writePeerObjects},
-		{Name: "demote", All: f.demote},
+		{Name: "check again", All: awaitUnused, When: isLeaving},
+	})
+}
+
+// demotedSteps follow the demotion. After them, the copies have all data, and can be promoted.
+func (f *plannedFailover) demotedSteps() []run.Step[*move] {
+	return []run.Step[*move]{
 		{Name: "wait for the demotion", Each: f.checkDemotion, NeedsWrites: true},
 		{Name: "check for late writes", All: f.checkLateWrites, When: (*move).isBetweenClusters, NeedsWrites: true},
-	})
+	}
 }
 
 // fullRepair also fills trimmed space, because the promoted image has to equal the old one byte for byte.
@@ -241,7 +253,7 @@ func (f *plannedFailover) isCompared(m *move) bool {
 
 // isBetweenClusters returns whether the image has been demoted in the first cluster, and not promoted in the second.
 func (m *move) isBetweenClusters() bool {
-	return m.From.Image.Phase() == rbd.Demoted && !m.To.Image.IsPrimary()
+	return m.From.Image.MirrorPhase() == rbd.Demoted && !m.To.Image.IsPrimary()
 }
 
 // checkAfter returns the step that reads both images with the given function, and then checks them.
@@ -379,7 +391,8 @@ func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
 	if !m.wasPrimary {
 		return nil
 	}
-	return f.forgetForcedFailovers(ctx, m.Pair)
+	// The record in the first cluster stays until the promotion, because volume failback goes by it.
+	return change.RemoveAnnotation(ctx, f.Runner, m.To, v1alpha1.ForcedFailoverAnnotation)
 }
 
 // forgetForcedFailovers removes the records of forced failovers from a volume whose images agree. The record of one
@@ -395,18 +408,20 @@ func (f *plannedFailover) forgetForcedFailovers(ctx context.Context, p volume.Pa
 
 func (f *plannedFailover) demote(ctx context.Context, moves []*move) error {
 	f.hasBegunToDemote, f.WayBack = true, f.wayBack(moves)
-	return volume.ForEach(moves, func(m *move) error {
-		if !m.wasPrimary {
-			return nil
-		}
-		return change.Mirroring(ctx, f.Runner, m.From, "demote the image", "demote")
-	})
+	return volume.ForEach(moves, func(m *move) error { return f.demoteImage(ctx, m) })
+}
+
+func (f *plannedFailover) demoteImage(ctx context.Context, m *move) error {
+	if !m.wasPrimary {
+		return nil
+	}
+	return change.Mirroring(ctx, f.Runner, m.From, "demote the image", "demote")
 }
 
 // checkDemotion reads both images. It returns nil if the receiving image is already primary, or if it has all data and
 // can be promoted.
 func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
-	if m.To.Image.Phase() == rbd.Demoted {
+	if m.To.Image.MirrorPhase() == rbd.Demoted {
 		// The promotion of an interrupted failover can still be running in the other toolbox.
 		if err := observe.CheckNoClient(ctx, m.From); err != nil {
 			return err
@@ -422,18 +437,18 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 		return nil
 	}
 	from, to := m.From.Image, m.To.Image
-	switch from.Phase() {
+	switch from.MirrorPhase() {
 	case rbd.Restoring, rbd.Promoting, rbd.Primary:
 		return obstacle.Refuse("another client has promoted it in %s again", m.From.Cluster.Name)
 	case rbd.Orphaned, rbd.Hidden:
 		return obstacle.Refuse("a forced promotion has begun in %s: finish it with --force", m.From.Cluster.Name)
 	case rbd.FirstCopy, rbd.CompleteCopy, rbd.HalfCopied:
-		if to.Phase() == rbd.Demoted {
+		if to.MirrorPhase() == rbd.Demoted {
 			// The first cluster was never promoted, so this failover takes back a demotion.
 			return nil
 		}
 	case rbd.Demoted:
-		if to.Phase() != rbd.CompleteCopy || to.Newest().Namespace.PrimaryID != from.Newest().ID {
+		if to.MirrorPhase() != rbd.CompleteCopy || to.Newest().Namespace.PrimaryID != from.Newest().ID {
 			break
 		}
 		// A daemon that still works on the image would delete a snapshot that the other cluster needs, which ends in a

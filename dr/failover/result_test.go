@@ -87,7 +87,7 @@ func TestEachVolumeHasAResult(t *testing.T) {
 				}
 			},
 			command:  drtest.ForceWest,
-			want:     map[string]string{"a": "refused at restore the data", "b": "succeeded at schedule snapshots"},
+			want:     map[string]string{"a": "refused at deliver", "b": "succeeded at schedule snapshots"},
 			exitCode: output.ExitUnhealthy,
 		},
 		"unprotect keeps the policy Retain if another volume fails": {

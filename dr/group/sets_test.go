@@ -6,9 +6,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -544,4 +547,99 @@ func join(g *drtest.Group, name string) {
 	g.WithVolumes(name).Command(name).Must(drtest.ProtectEvery("5m"))
 	g.Names = append(slices.Clone(g.Names), name)
 	g.Round()
+}
+
+func TestSecondAdminGivesTheRestOfAGroupTheSameSet(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		inSet, _ := w.WithGroup("a", "b").Interval("one")
+		w.Disaster()
+		first, second := w.Command("a"), w.Command()
+		var running sync.WaitGroup
+		first.Confirm = func(string) error {
+			running.Go(func() { assert.ErrorContains(t, drtest.ForceWest(second), "a: another command was changing") })
+			time.Sleep(time.Second)
+			return nil
+		}
+		first.Must(drtest.ForceWest)
+		running.Wait()
+		w.West.RequireInstant(inSet, "the set")
+		require.NotContains(t, second.Output(), "other data")
+	})
+}
+
+func TestMemberThatIsNotSelectedCountsForTheAgeOfTheSet(t *testing.T) {
+	drtest.WithModel(t, func(_ *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		g.Interval("one")
+		time.Sleep(16 * time.Minute)
+		g.MirrorAll("a")
+		_ = w.Command("b").RequireDoubt(drtest.ForceWest, volume.NoSetDoubt, "b")
+	})
+}
+
+func TestMemberWhoseImageWasDeletedGetsItsPartOfTheSet(t *testing.T) {
+	for write, isKilled := 1, true; isKilled; write++ {
+		drtest.WithModel(t, func(_ *testing.T, w *drtest.World) {
+			inSet, _ := w.WithGroup("a", "b").Interval("one")
+			w.East.RBD("rm pool/%s", drtest.ImageOf("b"))
+			time.Sleep(time.Minute)
+			killed := w.Command()
+			killed.LastWrite = write
+			isKilled = drtest.ForceWest(killed) != nil && killed.IsKilled()
+			w.Command().Must(drtest.ForceWest)
+			w.West.RequireInstant(inSet, fmt.Sprint("after ", killed.Written, ", the set"))
+		})
+	}
+}
+
+func TestGroupKeepsToItsSetIfADemotionArrivesAfterTheQuestion(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		inSet, _ := w.WithGroup("a", "b").Interval("one")
+		c := w.Command()
+		last := w.East.Write("a", "last")
+		c.Confirm = func(string) error {
+			w.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a"))
+			time.Sleep(10 * time.Second)
+			return nil
+		}
+		c.Must(drtest.ForceWest)
+		w.West.RequireInstant(inSet, "the set")
+		drtest.RequireData(t, last, w.West.ReadImage(w.West.DiscardedPointsOf("a")[0].Image), "the discarded data")
+	})
+}
+
+func TestStatusAndRehearsalShowWhatAForcedFailoverGives(t *testing.T) {
+	for name, c := range map[string]struct {
+		isMirrored bool
+		want       state.Source
+	}{"the mirror has stalled": {false, state.Point}, "only the sets have stopped": {true, state.Copy}} {
+		t.Run(name, func(t *testing.T) {
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				g := w.WithGroup("a", "b")
+				for _, name := range g.Names {
+					w.East.Resize(name, "1Mi", "1Mi")
+					w.West.Resize(name, "1Mi", "1Mi")
+				}
+				want, newest := g.Interval("one")
+				time.Sleep(time.Hour)
+				if c.isMirrored {
+					g.MirrorAll(g.Names...)
+					want = newest
+				}
+				shown := w.Command().Status()["a"].Disaster
+				require.Equal(t, c.want, shown.Source)
+				dry := w.Command()
+				dry.DryRun = true
+				dry.Must(drtest.ForceWithoutSet)
+				require.Equal(t, shown.Data.Time, dry.Report.Results[0].DataTime.Time)
+				require.Equal(t, shown.Doubts, dry.Report.Results[0].Doubts)
+
+				output := w.Command().Must(drtest.RunRehearse)
+				require.Equal(t, c.isMirrored, strings.Contains(output, "may not fit together"), output)
+				w.West.RequireRehearsed(want["a"], "the rehearsal")
+				w.Command().Must(drtest.ForceWithoutSet)
+				w.West.RequireInstant(want, "the failover")
+			})
+		})
+	}
 }

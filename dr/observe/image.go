@@ -89,3 +89,16 @@ func ReadPair(ctx context.Context, p volume.Pair) error {
 	}
 	return p.CheckSameData()
 }
+
+// Saved returns the record of the side's saved image, or nil unless that image has data for the side's present image.
+func Saved(ctx context.Context, s *volume.Side) (*rbd.Saved, error) {
+	savedName := rbd.SavedName(s.ImageName)
+	saved, err := s.Pool().Saved(ctx, savedName)
+	if err != nil {
+		return nil, s.Cluster.Unreadable("read image "+savedName, err)
+	}
+	if saved != nil && saved.ImageID != s.Image.ID {
+		saved = nil
+	}
+	return saved, nil
+}

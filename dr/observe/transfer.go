@@ -104,6 +104,13 @@ func ExplainLateTransfers(ctx context.Context, reasons []error) error {
 	return errors.Join(errs...)
 }
 
+// CheckReceiver refuses a pool whose rbd-mirror isn't running, or reports a problem such as that it can't connect. It
+// only asks once for each pool.
+func CheckReceiver(ctx context.Context, s *volume.Side) error {
+	_, err := Once(s, "receiver of "+s.PoolName, func() (bool, error) { return true, checkDaemons(ctx, s, true) })
+	return err
+}
+
 func checkDaemons(ctx context.Context, s *volume.Side, isReceiving bool) error {
 	if outage := DaemonState(ctx, s).DescribeOutage(s.Cluster.Name); isReceiving && outage != "" {
 		return obstacle.Refuse("%s", outage)

@@ -11,15 +11,15 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file has the writes with which a volume goes back to a point, for --as-of and for the sets of a forced failover.
+// This file has the writes with which a volume goes back to a point, for --as-of and for the set of a group.
 
 // Save makes a point the saved image of its volume, which also marks the point as in use. plan says what has been asked
 // for and what is discarded. Save sets the fields about the point and the name of the discarded state itself.
-func Save(ctx context.Context, r *run.Runner, s *volume.Side, p records.Point, plan rbd.SavedPoint) error {
+func Save(ctx context.Context, r *run.Runner, s *volume.Side, p records.Point, plan *rbd.SavedPoint) error {
 	plan.Image, plan.ParentSnapshot, plan.Data = p.Image, p.Kept.ParentSnapshot, p.DataTime
 	plan.DiscardedImage = ImageName(s.ImageName, time.Now())
 	savedName := rbd.SavedName(s.ImageName)
-	record := rbd.Saved{ImageID: s.Image.ID, Snapshot: p.Kept.Snapshot, Size: p.Kept.Size, Point: &plan}
+	record := rbd.Saved{ImageID: s.Image.ID, Snapshot: p.Kept.Snapshot, Size: p.Kept.Size, Point: plan}
 	return r.Change(ctx, s, "clone the recovery point as image "+s.PoolName+"/"+savedName,
 		func() error { return s.Pool().Save(r.ForLongRequest(ctx), p.Image, savedName, record) })
 }
@@ -41,6 +41,28 @@ func WriteBack(ctx context.Context, r *run.Runner, s *volume.Side, saved rbd.Sav
 	}
 	return discarded, r.Change(ctx, s, "write the data as of "+saved.Data.String()+" back",
 		func() error { return s.Pool().Restore(ctx, s.OpenName(), rbd.SavedName(s.ImageName)) })
+}
+
+// ForgetRestore removes the side's record in records.Restores.
+func ForgetRestore(ctx context.Context, r *run.Runner, s *volume.Side) error {
+	return r.Change(ctx, s, "forget its last way back to a recovery point",
+		func() error { return records.Restores.Delete(ctx, s, s.ImageName) })
+}
+
+// SupersedeSets marks the parts of sets among a volume's points, so that only --as-of chooses them from now on.
+func SupersedeSets(ctx context.Context, r *run.Runner, s *volume.Side, kept List) error {
+	changed := records.Omap{}
+	for _, p := range kept {
+		if !p.Set.IsZero() && !p.IsSuperseded {
+			p.IsSuperseded = true
+			records.Points.Set(changed, p.Image, p)
+		}
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+	return r.Change(ctx, s, "mark its sets as ones from before the restore",
+		func() error { return records.UpdateOmap(ctx, s, records.Points.Object, nil, changed) })
 }
 
 // TimeOfDiscarded returns the time to record for a state that has the data as of at. It is never before that of one of

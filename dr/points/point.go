@@ -2,8 +2,8 @@
 // a mistake as faithfully as any other write, and a point is the way back.
 //
 // A point is a clone of one of the copy's mirror snapshots, so it only takes the space of the data that has changed
-// since. The volume agent takes and expires points through a Keeper. Using a point belongs in packages rehearse and
-// restore.
+// since. The volume agent takes and expires points through a Keeper. Choosing a point belongs in package state, and
+// using it in packages failover and rehearse.
 package points
 
 import (

@@ -5,9 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -23,15 +21,21 @@ import (
 // Read returns the points of all volumes in the side's pool. A point whose image somebody has removed or replaced is
 // unfinished.
 func Read(ctx context.Context, pool *volume.Side) (List, error) {
-	stored, err := records.Points.List(ctx, pool)
+	all, _, err := ReadWithRestores(ctx, pool)
+	return all, err
+}
+
+// ReadWithRestores is like Read, but also returns the pool's records.Restores, which are in the same object.
+func ReadWithRestores(ctx context.Context, pool *volume.Side) (List, map[string]records.Restore, error) {
+	stored, err := records.ReadOmap(ctx, pool, records.Points.Object)
 	if err != nil || len(stored) == 0 {
-		return nil, err
+		return nil, nil, err
 	}
 	ids, err := pool.Pool().ImageIDs(ctx)
 	if err != nil {
-		return nil, pool.Cluster.Unreadable("list the images of pool "+pool.PoolName, err)
+		return nil, nil, pool.Cluster.Unreadable("list the images of pool "+pool.PoolName, err)
 	}
-	return withImages(stored, ids), nil
+	return withImages(records.Points.All(stored), ids), records.Restores.All(stored), nil
 }
 
 // withImages leaves out a record that names an image which can't be a point, or which isn't the one that we have
@@ -70,39 +74,6 @@ func readOne(ctx context.Context, s *volume.Side, name string) (List, error) {
 	}
 	i, err := observe.DescribeImage(ctx, s, s.PoolName, name)
 	return withImages(map[string]records.Point{name: stored}, map[string]string{name: i.ID}), err
-}
-
-// ReadOfGroup returns the points of the volumes that are in the same consistency group as the side, or would be if its
-// namespace were one. Each pool is read once. others are members that may have lost their PersistentVolumes.
-func ReadOfGroup(ctx context.Context, s *volume.Side, others ...*volume.Side) (group.Points, error) {
-	found := group.Points{}
-	for _, member := range slices.Concat(group.Members(s.Cluster, s.Owner.Key.Namespace), others) {
-		all, err := readOnce(ctx, member)
-		if err != nil {
-			return nil, err
-		}
-		found[member.Location] = all.Of(member.ImageName).Finished()
-	}
-	return found, nil
-}
-
-func readOnce(ctx context.Context, pool *volume.Side) (List, error) {
-	return observe.Once(pool, "recovery points in "+pool.PoolName, func() (List, error) { return Read(ctx, pool) })
-}
-
-// ReadForAsOf returns the finished points of the side's volume among which List.AsOf may choose for this time, so that
-// the volumes of a consistency group get the same set. Each pool is read once.
-func ReadForAsOf(ctx context.Context, s *volume.Side, at time.Time) (List, error) {
-	all, err := readOnce(ctx, s)
-	own := all.Of(s.ImageName).Finished()
-	if err != nil || !slices.ContainsFunc(own, func(p records.Point) bool { return !p.Set.IsZero() }) {
-		return own, err
-	}
-	ofGroup, err := ReadOfGroup(ctx, s)
-	if _, isMember := ofGroup[s.Location]; !isMember {
-		return own, err
-	}
-	return ofGroup.ForAsOf(s.Location, at), nil
 }
 
 // Take keeps a snapshot of the side's image as a point, and returns the point. The snapshot can be rbd.Head if the

@@ -23,12 +23,6 @@ func (p Pool) Keep(ctx context.Context, image string, snapshot uint64, target st
 	return ask[Kept](ctx, p, "keep", image, snapshot, target)
 }
 
-// HasKeptData returns whether an image has the data that Keep has preserved in the image source, followed by nothing
-// but zeros. It reads both images until it finds a difference, apart from the objects that they are known to share.
-func (p Pool) HasKeptData(ctx context.Context, image, source string, kept Kept) (bool, error) {
-	return ask[bool](ctx, p, "has_kept_data", image, source, kept.Snapshot, kept.ParentSnapshot)
-}
-
 // RemoveKept deletes an image that Keep has created or has begun to create, if it exists. The caller has to check that
 // no other image is a clone of it.
 func (p Pool) RemoveKept(ctx context.Context, image string) error {

@@ -10,6 +10,7 @@ package rbd
 //	planned failover:  CompleteCopy -> Promoting -> Primary
 //	forced failover:   CompleteCopy -> Orphaned -> Promoting -> Primary
 //	                   HalfCopied -> Hidden -> Restoring -> Primary
+//	volume restore:    CompleteCopy -> Hidden -> Restoring -> Hidden -> Demoted -> CompleteCopy
 type Phase int
 
 const (
@@ -34,10 +35,9 @@ const (
 	// Orphaned is a copy for which Ceph has begun a forced promotion. That promotion is either still waiting for
 	// rbd-mirror, or was killed. The image may also be half-copied, or have no complete data at all.
 	Orphaned
-	// Hidden is a copy that a forced failover has hidden from clients, but hasn't promoted yet.
+	// Hidden is an image that isn't primary, and that a forced failover or a restore has hidden from clients.
 	Hidden
-	// Restoring is a primary image that is still hidden, because a forced failover may not have written its data back
-	// yet.
+	// Restoring is a primary image that is still hidden, because the right data may not have been written to it yet.
 	Restoring
 	// Promoting is a primary image that clients can't write to, because the last step of its promotion is missing.
 	Promoting
@@ -76,4 +76,10 @@ func (i Image) Phase() Phase {
 	default:
 		return CompleteCopy
 	}
+}
+
+// MirrorPhase is like Phase, but ignores that the image is hidden, as Ceph's mirroring does.
+func (i Image) MirrorPhase() Phase {
+	i.IsHidden = false
+	return i.Phase()
 }

@@ -45,6 +45,7 @@ const (
 	NotFound    = 2
 	Busy        = 16
 	PoolFull    = 28
+	ReadOnly    = 30
 	Unsupported = 95
 	Blocklisted = 108
 	TimedOut    = 110

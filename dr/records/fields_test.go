@@ -42,6 +42,7 @@ func storedTypes() map[string]reflect.Type {
 	addTables(types, records.Verifications)
 	addTables(types, records.Checkpoints)
 	addTables(types, records.Points)
+	addTables(types, records.Restores)
 	addTables(types, records.Rehearsals)
 	addTables(types, records.Deletions)
 	return types

@@ -56,6 +56,9 @@ var (
 	// Points describes each recovery point by the name of its image, from before that image is created until it has
 	// been deleted. The agent, volume failover and the commands that delete points write it.
 	Points = Table[Point]{Object: v1alpha1.RecoveryPointsObject}
+	// Restores describes the last way back to one of those points, by the name of the volume's image. volume restore
+	// and a forced failover write it. It stays until the next forced failover, or until all points are given up.
+	Restores = Table[Restore]{Object: v1alpha1.RecoveryPointsObject, Prefix: "restore/"}
 	// Rehearsals describes each clone of a rehearsal by NAMESPACE/NAME of its PVC, from before the clone is created
 	// until volume end-rehearsal has removed everything.
 	Rehearsals = Table[Rehearsal]{Object: v1alpha1.RehearsalsObject}

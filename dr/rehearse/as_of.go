@@ -4,15 +4,13 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -34,7 +32,7 @@ import (
 // StartAsOf is like Start, but gives each PVC the data of the volume's newest recovery point at or before a time. It
 // only needs the name of the first cluster. If a selected volume has no such point, it doesn't change anything.
 func StartAsOf(
-	ctx context.Context, o run.Options, from string, to volume.Cluster, into string, at time.Time,
+	ctx context.Context, o run.Options, from string, to volume.Cluster, into string, wish state.Wish,
 ) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
@@ -42,42 +40,29 @@ func StartAsOf(
 		if err != nil {
 			return err
 		}
-		rehearsal := &pointRehearser{Runner: r, into: into, cluster: to, at: at}
+		wish.Announce(r)
+		rehearsal := &pointRehearser{Runner: r, into: into, cluster: to, wish: wish}
 		run.Steps(ctx, r, volumes, rehearsal.steps())
 		return nil
 	})
 }
 
-// hasSet returns whether a volume is in a consistency group that has a recent set, and warns of a group without one.
-func hasSet(ctx context.Context, r *run.Runner, s *volume.Side) (bool, error) {
-	annotations, err := observe.GroupAnnotations(ctx, s)
-	if err != nil || !annotations.IsOn() || s.PV == nil {
-		return false, err
-	}
-	kept, err := points.ReadOfGroup(ctx, s)
-	exists := time.Since(kept.NewestComplete().Time) <= group.MaxAge(s.Interval().Duration())
-	if err == nil && !exists {
-		r.Warn("the consistency group %s has no recent set, so the data of its volumes may not fit together (%s).",
-			r.Namespace, group.Page)
-	}
-	return exists, err
-}
-
-// chooseNewestSet gives each volume its part of the newest set, as a forced failover would. The volumes are locked, so
-// that set can't expire before it is cloned.
-func (r *pointRehearser) chooseNewestSet(ctx context.Context, volumes []*rehearsedVolume) error {
-	kept, err := points.ReadOfGroup(ctx, &volume.Side{Cluster: r.target, Owner: volumes[0].Volume})
-	if err != nil {
-		return err
-	}
-	set := kept.NewestComplete()
-	return volume.ForEach(volumes, func(v *rehearsedVolume) error {
-		if v.point = set.Points[v.To.Location]; !v.point.IsFinished() {
-			return obstacle.Refuse("it isn't in a complete set of its consistency group yet. Run this command again " +
-				"when volume status shows a newer set")
+// chooseStates gives each volume the choice that a forced failover with this wish would make. All volumes are in one
+// namespace, and the images of their standbys have been read.
+func chooseStates(ctx context.Context, volumes []*rehearsedVolume, wish state.Wish) error {
+	var listings []*state.Listing
+	for _, v := range volumes {
+		l := &state.Listing{Side: v.To}
+		if v.From.Image.Exists() {
+			l.Peer = v.From
 		}
-		return nil
-	})
+		listings = append(listings, l)
+	}
+	namespaces, err := state.List(ctx, listings, volumes[0].From.Cluster)
+	for i, choice := range state.Choose(namespaces[0], wish) {
+		volumes[i].choice, volumes[i].point = choice, choice.Point
+	}
+	return err
 }
 
 // findInOneCluster returns the selected volumes that the second cluster knows as protected, including released ones.
@@ -116,20 +101,16 @@ func findInOneCluster(
 type pointRehearser struct {
 	rehearser
 
-	// cluster has the points, and at is the value of --as-of, or zero for the newest set of a consistency group.
+	// cluster has the points. wish is zero for the newest set of a consistency group.
 	cluster volume.Cluster
-	at      time.Time
+	wish    state.Wish
 }
 
 func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
-	choose := r.choosePoints
-	if r.at.IsZero() {
-		choose = r.chooseNewestSet
-	}
 	return []run.Step[*rehearsedVolume]{
 		{Name: "lock", All: run.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
 		{Name: "read", All: r.readTarget},
-		{Name: "choose the points", All: choose},
+		{Name: "choose the points", All: r.choosePoints},
 		{Name: "check", Each: r.checkObjects},
 		{Name: "warn", All: r.warnOfPoints},
 		{Name: "clone", Each: r.clonePoint, When: (*rehearsedVolume).needsClone},
@@ -144,21 +125,24 @@ func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVol
 }
 
 // choosePoints gives each PVC one point, and skips the other volumes that have had the PVC's name.
+// The volumes are locked, so a point can't expire before it is cloned.
 func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedVolume) error {
-	missing := map[*rehearsedVolume]error{}
-	for _, v := range volumes {
-		eligible, err := points.ReadForAsOf(ctx, v.To, r.at)
-		if err != nil {
-			return err
-		}
-		v.point, missing[v] = eligible.AsOf(r.at, r.cluster.Name)
+	err := volume.ForEach(volumes, func(v *rehearsedVolume) error { return observe.ReadImage(ctx, v.To) })
+	if err == nil {
+		err = chooseStates(ctx, volumes, r.wish)
+	}
+	if err != nil {
+		return err
 	}
 	var errs []error
 	for _, v := range volumes {
 		best := candidatesFor(v, volumes)
 		switch {
+		case len(best) == 0 && v.choice.Err != nil:
+			errs = append(errs, volume.FailureOf(v, v.choice.Err))
 		case len(best) == 0:
-			errs = append(errs, volume.FailureOf(v, missing[v]))
+			errs = append(errs, volume.FailureOf(v, obstacle.Refuse("its data has changed in the meantime. Run this "+
+				"command again")))
 		case slices.Contains(best, v) && len(best) > 1:
 			errs = append(errs, volume.FailureOf(v, volume.AmbiguousNameError(v.Volume)))
 		case !slices.Contains(best, v):
@@ -195,7 +179,7 @@ func (r *pointRehearser) warnOfPoints(ctx context.Context, volumes []*rehearsedV
 			r.WarnOf(v, "%s", doubt)
 		}
 		if !v.point.DiscardedFor.IsZero() {
-			r.WarnOf(v, "its recovery point of %s is the state that a failover with --as-of has discarded",
+			r.WarnOf(v, "its recovery point of %s is the state that a command with --as-of has discarded",
 				v.point.DataTime)
 		}
 	}
@@ -216,14 +200,8 @@ func (r *pointRehearser) warnOfPoints(ctx context.Context, volumes []*rehearsedV
 
 func (r *pointRehearser) clonePoint(ctx context.Context, v *rehearsedVolume) error {
 	s := v.throwaway
-	v.record.Data = time.Time{}
-	if err := writeRehearsalRecord(ctx, r.Runner, s, "record the rehearsal", &v.record); err != nil {
-		return err
-	}
-	err := r.Change(ctx, s, "clone the recovery point of "+v.point.DataTime.String(), func() error {
-		return s.Pool().Clone(ctx, v.point.Image, v.point.Kept.Snapshot, s.ImageName)
-	})
-	if err != nil {
+	what := "clone the recovery point of " + v.point.DataTime.String()
+	if err := r.cloneSnapshot(ctx, v, what, v.point.Image, v.point.Kept.Snapshot); err != nil {
 		return err
 	}
 	// The volume can have grown since the point. The capacity of a static volume says nothing about its image.

@@ -17,6 +17,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -38,7 +39,8 @@ import (
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
-// The selection has to be limited to one namespace. A consistency group gets its newest set, if it has one.
+// The selection has to be limited to one namespace. A consistency group gets its newest set if a forced failover
+// would give it that.
 func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
@@ -54,16 +56,15 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 		for _, v := range selected {
 			volumes = append(volumes, &rehearsedVolume{Volume: v})
 		}
-		usesSet, err := hasSet(ctx, r, selected[0].To)
-		if err != nil {
-			return err
+		course := run.Begin(r, volumes)
+		if !course.Continue(ctx, rehearsal.selectionSteps()) {
+			return nil
 		}
 		steps := rehearsal.steps()
-		if usesSet {
-			ofSet := &pointRehearser{rehearser: rehearsal, cluster: to}
-			steps = slices.Concat(rehearsal.selectionSteps(), ofSet.steps())
+		if slices.ContainsFunc(volumes, func(v *rehearsedVolume) bool { return v.choice.Source == state.Point }) {
+			steps = (&pointRehearser{rehearser: rehearsal, cluster: to}).steps()
 		}
-		run.Steps(ctx, r, volumes, steps)
+		course.Finish(ctx, steps)
 		return nil
 	})
 }
@@ -87,6 +88,8 @@ type rehearsedVolume struct {
 	watchers []rbd.Client
 	// snapshots are the ones that the command has taken.
 	snapshots []rbd.Snapshot
+	// choice is what a forced failover would give the volume.
+	choice state.Choice
 	// point is the recovery point to clone. It is zero in a rehearsal with the newest data.
 	point records.Point
 }
@@ -97,7 +100,7 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 	needsClone := (*rehearsedVolume).needsClone
 	lock := run.LockSources[*rehearsedVolume](r.Runner)
 	release := run.Unlock[*rehearsedVolume](r.Runner)
-	return slices.Concat(r.selectionSteps(), []run.Step[*rehearsedVolume]{
+	return []run.Step[*rehearsedVolume]{
 		{Name: "check", Each: r.check},
 		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
 		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
@@ -110,7 +113,7 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 		{Name: "unlock", All: release},
 		{Name: "clone", Each: r.clone, When: needsClone},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
-	})
+	}
 }
 
 func (r rehearser) selectionSteps() []run.Step[*rehearsedVolume] {
@@ -120,7 +123,21 @@ func (r rehearser) selectionSteps() []run.Step[*rehearsedVolume] {
 			Each: func(ctx context.Context, v *rehearsedVolume) error { return observe.ReadPair(ctx, v.Pair) },
 		},
 		{Name: "choose the volumes", All: r.choose},
+		{Name: "choose the data", All: r.chooseData},
 	}
+}
+
+// chooseData finds out whether the volumes get a set, and warns of a consistency group that doesn't.
+func (r rehearser) chooseData(ctx context.Context, volumes []*rehearsedVolume) error {
+	err := chooseStates(ctx, volumes, state.Wish{})
+	for _, v := range volumes {
+		for _, doubt := range v.choice.Doubts {
+			if doubt.Kind == volume.NoSetDoubt {
+				r.Warn("as in a forced failover, %s.", doubt.Text)
+			}
+		}
+	}
+	return err
 }
 
 // checkTarget refuses a namespace in which a real failover needs the names of PVCs.
@@ -276,14 +293,8 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 		return err
 	}
 	s := v.throwaway
-	v.record.Data = time.Time{}
-	if err := writeRehearsalRecord(ctx, r.Runner, s, "record the rehearsal", &v.record); err != nil {
-		return err
-	}
 	snapshot, _ := v.To.Image.NewestComplete()
-	err := r.Change(ctx, s, "clone the copy", func() error {
-		return s.Pool().Clone(ctx, v.To.ImageName, snapshot.ID, s.ImageName)
-	})
+	err := r.cloneSnapshot(ctx, v, "clone the copy", v.To.ImageName, snapshot.ID)
 	switch {
 	case rbd.HasNumber(err, rbd.NotFound):
 		return obstacle.Pending("rbd-mirror has replaced the snapshot with a newer one")
@@ -306,6 +317,16 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 	}
 	v.record.Data = rbd.ParseTime(v.snapshots[0].Timestamp)
 	return writeRehearsalRecord(ctx, r.Runner, s, "record the data's timestamp", &v.record)
+}
+
+// cloneSnapshot delivers a state as the throwaway image. Its record has no time until the caller has checked the clone.
+func (r rehearser) cloneSnapshot(ctx context.Context, v *rehearsedVolume, what, image string, snapshot uint64) error {
+	s := v.throwaway
+	v.record.Data = time.Time{}
+	if err := writeRehearsalRecord(ctx, r.Runner, s, "record the rehearsal", &v.record); err != nil {
+		return err
+	}
+	return r.Change(ctx, s, what, func() error { return s.Pool().Clone(ctx, image, snapshot, s.ImageName) })
 }
 
 func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {

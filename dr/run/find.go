@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -44,6 +45,9 @@ func FindPairs(
 	if err := CheckNames(r, found, accepts); err != nil {
 		return nil, err
 	}
+	isLeftOut := func(v *volume.Volume) bool { return slices.Contains(r.Except, v.ImageSpec()) }
+	found, accepted = slices.DeleteFunc(found, isLeftOut), slices.DeleteFunc(accepted, isLeftOut)
+	r.Volumes = found
 	var errs []error
 	for _, v := range found {
 		switch {

@@ -64,16 +64,17 @@ func (r *Runner) ExplainUnfinished() {
 		r.SayIfUnknown(v)
 	}
 	r.FlushProgress()
-	r.advise("To finish, run the same command again", r.Command)
+	r.Advise("To finish, run the same command again", r.Command)
 	if len(r.WayBack.Commands) == 0 && r.WayBack.Text != "" {
-		r.advise(r.WayBack.Text, advice.Command{})
+		r.Advise(r.WayBack.Text, advice.Command{})
 	}
 	for _, command := range r.WayBack.Commands {
-		r.advise(r.WayBack.Text, command)
+		r.Advise(r.WayBack.Text, command)
 	}
 }
 
-func (r *Runner) advise(text string, command advice.Command) {
+// Advise tells the user what to do. text has no last period, and introduces the command unless that is zero.
+func (r *Runner) Advise(text string, command advice.Command) {
 	if command == (advice.Command{}) {
 		text += "."
 	}

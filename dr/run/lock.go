@@ -48,6 +48,8 @@ type lockEntry struct {
 	// finds a brief entry adds its own, so that the volume can't be locked briefly again, and then waits until the
 	// brief entry is gone. A second brief entry is only added after that, so that the two can't wait for each other.
 	IsBrief bool `json:"isBrief,omitempty"`
+	// IsRestore is as in Runner.
+	IsRestore bool `json:"isRestore,omitempty"`
 }
 
 // heldError means that another command is at work on some of the images.
@@ -225,6 +227,7 @@ func (r *Runner) planLocks(ctx context.Context, sides []*volume.Side) (locks []*
 				cluster: s.Cluster, namespace: s.RookNamespace, site: pool.Site, key: key,
 				entry: lockEntry{
 					Holder: r.Holder, Since: time.Now().UTC().Truncate(time.Second), IsBrief: r.LocksBriefly,
+					IsRestore: r.IsRestore,
 				},
 			})
 		}

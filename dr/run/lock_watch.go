@@ -1,8 +1,11 @@
 package run
 
 import (
+	"context"
 	"sync"
 	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // LockWatch decides when a lock has expired, which is when its entry has stayed the same for lockExpiry. Every renewal
@@ -35,4 +38,23 @@ func (w *LockWatch) expired(entries map[string]string) (keys []string) {
 	}
 	w.since = seen
 	return keys
+}
+
+// Restoring returns POOL/NAME for each volume of a Ceph cluster that a running volume restore has locked. A LockWatch
+// that is used for this can't be used for anything else.
+func (w *LockWatch) Restoring(ctx context.Context, cluster *volume.Inventory, namespace string) ([]string, error) {
+	table, err := (&lock{cluster: cluster, namespace: namespace}).read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range w.expired(table.Data) {
+		delete(table.Data, key)
+	}
+	var images []string
+	for _, text := range table.Data {
+		if entry := decodeLock(text); entry.IsRestore {
+			images = append(images, entry.Images...)
+		}
+	}
+	return images, nil
 }

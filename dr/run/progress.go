@@ -41,11 +41,12 @@ func (r *Runner) Announce(format string, args ...any) {
 	r.Print(text)
 }
 
-// Inform is like Announce for a message that is repeated for many namespaces, so a digest only shows the first one.
+// Inform is like Announce for a message that is repeated for many namespaces, so a digest only shows the first one. It
+// doesn't show the same text twice.
 func (r *Runner) Inform(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	r.addNote(text)
-	r.PrintLike(format, text)
+	if text := fmt.Sprintf(format, args...); r.addNote(text) {
+		r.PrintLike(format, text)
+	}
 }
 
 // addNote adds a note about the command to the report, and returns whether it is new.

@@ -40,6 +40,8 @@ type Runner struct {
 	// LocksBriefly is true for a command that only locks around short writes. Other commands then wait for its locks
 	// instead of refusing the volumes.
 	LocksBriefly bool
+	// IsRestore is true for volume restore. Its locks then tell the volume agents that the volumes are in good hands.
+	IsRestore bool
 	// WayBack is shown if the command is interrupted after its first write.
 	WayBack WayBack
 	// unanswered describes a write that has got no answer, by its volume.
@@ -135,6 +137,9 @@ func (r *Runner) ForLongRequest(ctx context.Context) context.Context {
 type Options struct {
 	pvc.Selection
 
+	// Except has POOL/NAME for selected volumes that FindPairs leaves out without a word. It is for a command that
+	// consists of others, and has already dealt with those volumes.
+	Except []string
 	// DryRun runs the checks and prints the writes without making them.
 	DryRun bool
 	// Verbose shows the progress of each volume, even if there are many.

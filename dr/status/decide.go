@@ -36,6 +36,8 @@ type Work struct {
 	// IsPostponed is true if the agent has had to leave the volume to a command. Its cluster can be between two steps
 	// of that command, so what is wrong there doesn't count yet.
 	IsPostponed bool
+	// IsRestoring is true while volume restore is at work on the volume, so that nothing about it is a fault.
+	IsRestoring bool
 }
 
 // volumeChecks and siteChecks are all rules that decide whether a volume with a copy is protected. volume status, the
@@ -79,6 +81,11 @@ func Decide(seen *observe.Observation, o Options, now time.Time) Status {
 	}
 	if seen.Protection != volume.Protected {
 		v.State = explainMissingCopy(v)
+		return v.Status
+	}
+	if o.Agent != nil && o.Agent.IsRestoring {
+		v.addWarning("volume restore is taking it back to a recovery point")
+		v.State, v.Own.HasStandby = Pending, seen.Sites[0].HasPV()
 		return v.Status
 	}
 	for _, check := range volumeChecks {

@@ -68,9 +68,11 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 			shown = append(shown, v)
 		}
 	}
-	for _, seen := range observe.Volumes(ctx, shown) {
+	observations := observe.Volumes(ctx, shown)
+	for _, seen := range observations {
 		report.Volumes = append(report.Volumes, Decide(seen, o, time.Now()))
 	}
+	addDisasters(ctx, report.Volumes, observations)
 	for _, cluster := range []*volume.Inventory{first, second} {
 		switch err := observe.CheckNamespaces(ctx, cluster); {
 		case err == nil || o.IsNamed:

@@ -24,8 +24,8 @@ const (
 	NewClone State = "new-clone"
 	// Released means that the PVC is gone in the cluster where the volume is primary. Both images still exist.
 	Released State = "released"
-	// Pending means that the volume waits for its first copy or its standby objects, or for rbd-mirror to begin
-	// replaying it. Only the volume agent reports this state.
+	// Pending means that the volume waits for its first copy or its standby objects, for rbd-mirror to begin
+	// replaying it, or for the end of a restore. Only the volume agent reports this state.
 	Pending State = "pending"
 	// Problem means that Status.Problems isn't empty.
 	Problem State = "problem"
@@ -58,6 +58,9 @@ type Status struct {
 	// RecoveryPoints has an entry for each cluster that answers and has points of the volume. Only volume status sets
 	// it.
 	RecoveryPoints []Points `json:"recoveryPoints,omitempty"`
+	// Disaster is what a forced failover to the standby cluster would give the volume now. It is nil if there is no
+	// standby that answers. Only volume status sets it.
+	Disaster *Disaster `json:"forcedFailover,omitempty"`
 	// Group is only set for a volume in a consistency group.
 	Group *Group `json:"consistencyGroup,omitempty"`
 	// GroupAdvice is the one of the Warnings that suggests a consistency group, or empty.

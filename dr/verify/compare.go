@@ -205,7 +205,7 @@ func readReceivedSnapshot(ctx context.Context, p volume.Pair) (rbd.Snapshot, err
 	}
 	copied := p.To.Image
 	name := p.To.Cluster.Name
-	switch copied.Phase() {
+	switch copied.MirrorPhase() {
 	case rbd.CompleteCopy:
 	case rbd.FirstCopy, rbd.HalfCopied, rbd.Demoted:
 		return rbd.Snapshot{}, obstacle.Pending("%s is still receiving a snapshot", name)
@@ -234,11 +234,11 @@ func (c comparer) readBatch(ctx context.Context, t *Task, original rbd.Snapshot,
 		return found, nil
 	}
 	state := original.ID
-	if t.From.Image.Phase() == rbd.Demoted {
+	if t.From.Image.MirrorPhase() == rbd.Demoted {
 		state = rbd.Head
 	}
 	versions, err := readBoth(t.Pair, state, func(s *volume.Side, snapshot uint64) (rbd.Versions, error) {
-		return s.Pool().ObjectVersions(ctx, s.ImageName, snapshot, b.first, b.count)
+		return s.Pool().ObjectVersions(ctx, s.OpenName(), snapshot, b.first, b.count)
 	})
 	if err != nil {
 		return found, err
@@ -254,7 +254,7 @@ func (c comparer) readBatch(ctx context.Context, t *Task, original rbd.Snapshot,
 	}
 
 	sums, err := readBoth(t.Pair, state, func(s *volume.Side, snapshot uint64) (map[int64]string, error) {
-		return s.Pool().Checksums(ctx, s.ImageName, snapshot, unknown)
+		return s.Pool().Checksums(ctx, s.OpenName(), snapshot, unknown)
 	})
 	if err != nil {
 		return found, err
@@ -312,7 +312,7 @@ func (c comparer) readDifferences(
 	ctx context.Context, p volume.Pair, original uint64, sets []int64, versions [2]rbd.Versions,
 ) ([]rbd.Extent, error) {
 	blocks, err := readBoth(p, original, func(s *volume.Side, snapshot uint64) (map[int64][]byte, error) {
-		return s.Pool().BlockSums(ctx, s.ImageName, snapshot, sets)
+		return s.Pool().BlockSums(ctx, s.OpenName(), snapshot, sets)
 	})
 	if err != nil {
 		return nil, err

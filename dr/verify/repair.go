@@ -51,7 +51,7 @@ func checkRepairSpace[V Item](ctx context.Context, volumes []V) error {
 	for _, item := range volumes {
 		t := item.GetTask()
 		for _, s := range t.Sides() {
-			space, err := s.Pool().FreeSpace(ctx, s.ImageName)
+			space, err := s.Pool().FreeSpace(ctx, s.OpenName())
 			if err != nil {
 				return s.Cluster.Unreadable("read the free space", err)
 			}
@@ -99,7 +99,7 @@ func rewriteSome(ctx context.Context, r *run.Runner, t *Task) error {
 		size += t.toRewrite[count].Length
 	}
 	err := r.Change(ctx, t.From, "mark the mismatched ranges for another transfer", func() error {
-		return t.From.Pool().Rewrite(r.ForLongRequest(ctx), t.From.ImageName, t.toRewrite[:count])
+		return t.From.Pool().Rewrite(r.ForLongRequest(ctx), t.From.OpenName(), t.toRewrite[:count])
 	})
 	if err == nil {
 		t.toRewrite = t.toRewrite[count:]

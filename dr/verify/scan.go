@@ -36,7 +36,7 @@ func PlanScan[V Item](ctx context.Context, r *run.Runner, volumes []V) (Scan, er
 	err := volume.ForEach(volumes, func(item V) error {
 		t := item.GetTask()
 		found, err := readBoth(t.Pair, rbd.Head, func(s *volume.Side, _ uint64) (rbd.ObjectMap, error) {
-			return s.Pool().ObjectMap(ctx, s.ImageName)
+			return s.Pool().ObjectMap(ctx, s.OpenName())
 		})
 		if err != nil {
 			return err
@@ -77,7 +77,7 @@ func (s Scan) Duration(ctx context.Context) (time.Duration, error) {
 	}
 	began := time.Now()
 	_, err := readBoth(t.Pair, rbd.Head, func(s *volume.Side, snapshot uint64) (rbd.Versions, error) {
-		return s.Pool().ObjectVersions(ctx, s.ImageName, snapshot, 0, sampleSets)
+		return s.Pool().ObjectVersions(ctx, s.OpenName(), snapshot, 0, sampleSets)
 	})
 	sampled := min(s.largestObjects, sampleSets*int64(t.From.Image.StripeCount))
 	return time.Since(began) / time.Duration(sampled) * time.Duration(s.Objects), volume.FailureOf(t, err)

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
@@ -43,6 +44,18 @@ func (t *Task) GetTask() *Task { return t }
 // BuildOn takes over what an earlier task has learned about the same volume, so that a comparison only reads the
 // objects that have changed since.
 func (t *Task) BuildOn(earlier *Task) { t.comparison = earlier.comparison }
+
+// TurnAround swaps the two sides of the volume after a failover. The next comparison still only reads the objects that
+// have changed since the last one.
+func (t *Task) TurnAround() {
+	t.Pair = t.Reversed()
+	c := &t.comparison
+	slices.Reverse(c.Images[:])
+	for set, versions := range c.equal {
+		c.equal[set] = [2]string{versions[1], versions[0]}
+	}
+	c.differences, t.toRepair, t.toRewrite, t.repairSize = nil, nil, nil, 0
+}
 
 // start returns the checkpoint from which a comparison continues.
 func (t *Task) start() records.Checkpoint {

@@ -32,7 +32,7 @@ func (c comparer) readTrimmable(
 	if !canBeTrimmed(original.PV) {
 		return map[int64][]byte{}, nil
 	}
-	holes, err := original.Pool().Holes(ctx, original.ImageName, snapshot, sets)
+	holes, err := original.Pool().Holes(ctx, original.OpenName(), snapshot, sets)
 	if rbd.HasCrashed(err) {
 		c.Warn("Ceph's library crashed in %s while it searched for trimmed space, so such space counts as damage. "+
 			"Give the toolbox and the volume agent there the image of the CephCluster", original.Cluster.Name)

@@ -17,6 +17,9 @@ const (
 	DamagedDoubt DoubtKind = "damaged"
 	// NoSetDoubt means that the volumes of a consistency group wouldn't get data from one instant.
 	NoSetDoubt DoubtKind = "no-set"
+	// InterruptedDoubt means that a command with --as-of hasn't finished, so that the newest copy can have the data that
+	// the user wanted to discard.
+	InterruptedDoubt DoubtKind = "interrupted"
 	// NewerDataDoubt means that a resync would discard the version that may be the newer one.
 	NewerDataDoubt DoubtKind = "newer-data"
 	// DeletedByMistakeDoubt means that the application may still need a volume whose PVC is gone.

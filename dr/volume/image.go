@@ -20,7 +20,7 @@ func (s *Side) RbdMirror() rbdmirror.Daemon {
 	return rbdmirror.Daemon{Cluster: s.Cluster.Name, Namespace: s.RookNamespace, Client: s.Cluster.Client}
 }
 
-// OpenName returns the name under which the image can be opened now. It differs from ImageName while a forced failover
+// OpenName returns the name under which the image can be opened now. It differs from ImageName while a command
 // hides the image.
 func (s *Side) OpenName() string {
 	if s.Image.IsHidden {
@@ -70,9 +70,13 @@ func (s *Side) NotMirroredError() error {
 func (s *Side) CheckWritable() error {
 	switch s.Image.Phase() {
 	case rbd.Hidden:
-		return obstacle.Refuse("a forced failover to %s was interrupted before the promotion. If the other cluster is "+
-			"down, run it again. Otherwise, run volume protect to undo it", s.Cluster.Name)
-	case rbd.Restoring, rbd.Promoting:
+		return obstacle.Refuse("a forced failover to %s was interrupted before the promotion, or a volume restore "+
+			"hasn't finished. Run that command again, or run volume protect to undo it", s.Cluster.Name)
+	case rbd.Restoring:
+		return obstacle.Refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run the "+
+			"interrupted command again: volume restore, or volume failover --force with %[1]s as the second context",
+			s.Cluster.Name)
+	case rbd.Promoting:
 		return obstacle.Refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run "+
 			"volume failover --force with %[1]s as the second context", s.Cluster.Name)
 	default:

@@ -31,7 +31,10 @@ func (v *Volume) Arguments() string {
 }
 
 // AsOfFlags returns the flags of a failover that goes back to a time.
-func AsOfFlags(at time.Time) string { return "--force --as-of " + at.UTC().Format(time.RFC3339Nano) }
+func AsOfFlags(at time.Time) string { return "--force --as-of " + FormatAsOf(at) }
+
+// FormatAsOf returns a time as a value of --as-of.
+func FormatAsOf(at time.Time) string { return at.UTC().Format(time.RFC3339Nano) }
 
 // IsCalled returns whether a name on the command line matches the PVC or one of the PersistentVolumes.
 func (v *Volume) IsCalled(name string) bool { return name == v.Key.Name || v.HasVolumeName(name) }

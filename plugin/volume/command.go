@@ -39,17 +39,14 @@ func Command() *cobra.Command {
 		SuggestionsMinimumDistance: 2,
 	}
 	cmd.AddCommand(protectCommand(), statusCommand(), verifyCommand(), rehearseCommand(), endRehearsalCommand(),
-		failoverCommand(), rebindCommand(), resyncCommand(), unprotectCommand(), pruneCommand())
+		restoreCommand(), failoverCommand(), failbackCommand(), rebindCommand(), resyncCommand(), unprotectCommand(),
+		pruneCommand())
 	return cmd
 }
 
 // Suggest returns an error that names the subcommand of volume that the user probably means by a word, or nil if there
 // is none.
 func Suggest(volume *cobra.Command, word string) error {
-	if word == "failback" {
-		return fmt.Errorf("a failback is a failover in the other direction: run %s failover, and name the cluster "+
-			"that the volumes return to second", volume.CommandPath())
-	}
 	names := volume.SuggestionsFor(word)
 	if len(names) == 0 {
 		return nil

@@ -3,13 +3,10 @@ package volume
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
-	"github.com/rook-clusterset/rook-clusterset/dr/restore"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -19,11 +16,12 @@ func failoverCommand() *cobra.Command {
 	var o volumeOptions
 	var choices failover.Options
 	var force bool
-	var released string
+	var asOf asOfFlag
 	cmd := &cobra.Command{
 		Use:   "failover FROM TO [PVC...]",
-		Short: "Fail volumes over to the other cluster, or fail them back",
-		Long: "Move volumes from the cluster FROM to the cluster TO. For a failback, swap the two contexts.\n" +
+		Short: "Move volumes to the other cluster, as planned or after a disaster",
+		Long: "Move volumes from the cluster FROM to the cluster TO. To move them back, swap the two " +
+			"contexts, or run volume failback after a disaster.\n" +
 			"A planned failover doesn't lose any data. Stop the application first: the command refuses to start " +
 			"while a volume is in use or its mirror isn't working. It compares the data in both clusters, sends " +
 			"anything that the copy is missing, and then demotes the volumes in the first cluster and promotes them " +
@@ -41,11 +39,12 @@ func failoverCommand() *cobra.Command {
 			"its doubts. --yes doesn't do that, but --accept does. A volume is outdated if the first cluster took " +
 			"it over earlier and the second one hasn't been resynced, in-use if the first cluster answers and a pod " +
 			"uses it there, and damaged if a verification has found that. no-set means that the volumes of a " +
-			"consistency group wouldn't get data from one instant.\n" +
-			"If the data itself is wrong, add --force and --as-of to go back to a recovery point in the second " +
-			"cluster. Stop the application in both clusters first. The data that is discarded becomes a recovery " +
-			"point too, and the command prints the time that brings it back. If any of the volumes has no point, " +
-			"none of them is changed.\n" +
+			"consistency group wouldn't get data from one instant, and interrupted that a command with --as-of " +
+			"hasn't finished.\n" +
+			"If the data itself is wrong and volume restore isn't possible, add --force and --as-of to go back to a " +
+			"recovery point in the second cluster. Stop the application in both clusters first. The data that is " +
+			"discarded becomes a recovery point too, and the command prints the time that brings it back. If any of " +
+			"the volumes has no point, none of them is changed.\n" +
 			"A volume whose PVC has been deleted is released. It only moves if you name it, answer yes when a " +
 			"planned failover asks about it, or add --released=move. --yes doesn't answer that question.",
 		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +
@@ -56,37 +55,30 @@ func failoverCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "promote the copies even though the first cluster is down; writes "+
 		"that haven't been mirrored are lost")
-	cmd.Flags().String("as-of", "", "with --force, go back to the newest recovery point at or before "+
-		"this time, such as 2027-01-31T14:00:00Z")
+	asOf.addTo(cmd, "with --force, go back to")
 	cmd.Flags().BoolVar(&choices.SkipComparison, "skip-comparison", false,
 		"don't compare the data first; this is faster for large volumes, but relies on Ceph's report that the copies "+
 			"are complete")
 	cmd.Flags().BoolVar(&choices.WaitsForStop, "wait-for-stop", false,
 		"compare the data while the application is still running, and then wait for you to stop it")
-	cmd.Flags().StringVar(&released, "released", "",
-		"what to do with volumes whose PVC has been deleted: move or leave")
-	_ = cmd.RegisterFlagCompletionFunc("released",
-		cobra.FixedCompletions([]string{string(failover.MoveReleased), string(failover.LeaveReleased)},
-			cobra.ShellCompDirectiveNoFileComp))
+	o.addReleased(cmd)
 	o.addMaxRate(cmd)
-	o.addAccept(cmd, volume.OutdatedDoubt, volume.InUseDoubt, volume.DamagedDoubt, volume.NoSetDoubt)
+	o.addAccept(cmd, volume.OutdatedDoubt, volume.InUseDoubt, volume.DamagedDoubt, volume.NoSetDoubt,
+		volume.InterruptedDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		var err error
 		if choices.MaxRate, err = o.parseMaxRate(); err != nil {
 			return run.Report{}, err
 		}
-		asOf, err := parseAsOf(cmd)
-		if err != nil {
+		if choices.Released, err = o.parseReleased(); err != nil {
 			return run.Report{}, err
 		}
-		choices.Released = failover.ReleasedChoice(released)
-		known := []failover.ReleasedChoice{failover.NoChoice, failover.MoveReleased, failover.LeaveReleased}
+		choices.Wish = asOf.Wish
 		switch {
-		case !slices.Contains(known, choices.Released):
-			return run.Report{}, fmt.Errorf("--released is %q, but it must be move or leave", released)
-		case !asOf.IsZero() && !force:
-			return run.Report{}, errors.New("--as-of discards newer data, so it only works together with --force")
+		case !asOf.IsNewest() && !force:
+			return run.Report{}, errors.New("--as-of discards newer data, so it only works together with --force. " +
+				"To go back without moving the application, run volume restore")
 		case len(options.AcceptedDoubts) > 0 && !force:
 			return run.Report{}, errors.New("a planned failover has no doubts to accept, so --accept only works " +
 				"together with --force")
@@ -97,9 +89,6 @@ func failoverCommand() *cobra.Command {
 			return run.Report{}, errors.New("--max-rate only works together with --wait-for-stop")
 		}
 		from, to := o.open(contexts[0]), o.open(contexts[1])
-		if !asOf.IsZero() {
-			return restore.Run(ctx, options, from, to, restore.Options{AsOf: asOf, Released: choices.Released}), nil
-		}
 		if force {
 			return failover.Forced(ctx, options, from, to, choices), nil
 		}

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
@@ -27,7 +28,7 @@ type volumeOptions struct {
 	dryRun, yes             bool
 	verbose                 bool
 	timeout, requestTimeout time.Duration
-	maxRate                 string
+	maxRate, released       string
 	// doubts are the kinds of doubt that the command can have, and accepted is the value of --accept.
 	doubts   []volume.DoubtKind
 	accepted []string
@@ -53,6 +54,22 @@ func (o *volumeOptions) addRequestTimeout(cmd *cobra.Command) {
 func (o *volumeOptions) addMaxRate(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.maxRate, "max-rate", "", "bytes per second that each cluster may read while the "+
 		"application runs, such as 100Mi (default: no limit)")
+}
+
+func (o *volumeOptions) addReleased(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.released, "released", "",
+		"what to do with volumes whose PVC has been deleted: move or leave")
+	_ = cmd.RegisterFlagCompletionFunc("released",
+		cobra.FixedCompletions([]string{string(failover.MoveReleased), string(failover.LeaveReleased)},
+			cobra.ShellCompDirectiveNoFileComp))
+}
+
+func (o *volumeOptions) parseReleased() (failover.ReleasedChoice, error) {
+	choice := failover.ReleasedChoice(o.released)
+	if choice != failover.NoChoice && choice != failover.MoveReleased && choice != failover.LeaveReleased {
+		return "", fmt.Errorf("--released is %q, but it must be move or leave", o.released)
+	}
+	return choice, nil
 }
 
 // parseMaxRate returns bytes per second, or zero if there is no limit.

@@ -22,6 +22,7 @@ const rehearsalInterval = time.Second / 2
 func rehearseCommand() *cobra.Command {
 	var o volumeOptions
 	var into string
+	var asOf asOfFlag
 	cmd := &cobra.Command{
 		Use:   "rehearse FROM TO [PVC...] --into NAMESPACE",
 		Short: "Create throwaway PVCs from the copies, to rehearse a disaster",
@@ -43,8 +44,7 @@ func rehearseCommand() *cobra.Command {
 			"    --as-of 2027-01-31T14:00:00Z",
 	}
 	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster to create the PVCs in")
-	cmd.Flags().String("as-of", "",
-		"use the newest recovery point at or before this time, such as 2027-01-31T14:00:00Z")
+	asOf.addTo(cmd, "use")
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		switch {
@@ -54,13 +54,9 @@ func rehearseCommand() *cobra.Command {
 			return run.Report{}, fmt.Errorf(
 				"--into is %q, but it must be the namespace in %s to create the PVCs in", into, contexts[1])
 		}
-		at, err := parseAsOf(cmd)
-		if err != nil {
-			return run.Report{}, err
-		}
 		options.Interval = rehearsalInterval
-		if !at.IsZero() {
-			return rehearse.StartAsOf(ctx, options, contexts[0], o.open(contexts[1]), into, at), nil
+		if !asOf.IsNewest() {
+			return rehearse.StartAsOf(ctx, options, contexts[0], o.open(contexts[1]), into, asOf.Wish), nil
 		}
 		return rehearse.Start(ctx, options, o.open(contexts[0]), o.open(contexts[1]), into), nil
 	}

@@ -177,6 +177,10 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 			described.Insert(v.Namespace)
 			notes = append(notes, v.Group.Describe(v.Namespace))
 		}
+		if note := v.Disaster.Describe(v.Namespace); note != "" && !described.Has(note) {
+			described.Insert(note)
+			notes = append(notes, note)
+		}
 	}
 	for _, orphaned := range report.OrphanedPoints {
 		notes = append(notes, orphaned.DescribeOrphaned())

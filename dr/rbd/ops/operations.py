@@ -48,7 +48,7 @@ OPERATIONS = {function.__name__: function for function in (
 
     transport.transport,
 
-    restore.note_differences, restore.has_kept_data, restore.restore, restore.replace_snapshots,
+    restore.note_differences, restore.restore, restore.replace_snapshots,
 
     undeletion.describe_deleted, undeletion.compare_deleted, undeletion.copy_for_undeletion, undeletion.undelete,
 )}

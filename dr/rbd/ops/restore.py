@@ -11,12 +11,11 @@ import zlib
 import rbd
 
 from ops import connection
-from ops.execution import fail_if_caller_is_gone, in_turns, read_slots
+from ops.execution import in_turns
 from ops.failover import SAVED_KEY, saved
 from ops.images import metadata_value, mirror_snapshots, set_metadata
 from ops.mirroring import take_snapshot
-from ops.objects import (HEAD, ObjectMap, object_set_size, objects_changed_since, open_at_snapshot, possible_objects,
-                         scan_objects)
+from ops.objects import HEAD, ObjectMap, object_set_size, objects_changed_since, possible_objects, scan_objects
 
 # note_differences writes this metadata key of the saved image.
 DIFFERENCES_KEY = "rook-clusterset.io/differing-sets"
@@ -154,19 +153,6 @@ def write_piece(image, source, offset, may_deallocate=False):
         return
     for start, end in ranges:
         image.write(wanted[start:end], offset + start)
-
-
-def has_kept_data(pool, name, source_name, snapshot, parent_snapshot):
-    with rbd.Image(pool, name, read_only=True) as image, open_at_snapshot(pool, source_name, snapshot) as source:
-        if image.size() < source.size():
-            return False
-        for offset in offsets_of(image, sets_to_compare(pool, image, source, snapshot, parent_snapshot)):
-            fail_if_caller_is_gone()
-            with read_slots:
-                present, wanted = read_piece(image, source, offset)
-                if present != wanted:
-                    return False
-        return True
 
 
 def restore(pool, name, source_name):

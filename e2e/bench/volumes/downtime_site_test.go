@@ -81,6 +81,7 @@ func measureDisasters(t *testing.T, results *downtimeResults) {
 			results.CheckLimit("as-of-2GiB: growth of the pool, as a share of the volume's data",
 				float64(ours.growth)/(largeChunks*chunkSize), growthLimit, "")
 		})
+	t.Run("restore-2GiB", func(t *testing.T) { newMeasuredSite(t).compareRestore(results) })
 	t.Run("planned-200", func(t *testing.T) {
 		measured, byHand := newMeasuredSite(t).moveSite()
 		results.add("planned-200: until the command ends", measured, byHand, plannedSiteLimit)

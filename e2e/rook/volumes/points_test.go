@@ -31,6 +31,8 @@ func orders() app {
 		everyday: func(s scene) {
 			m.dropTable(s)
 			m.rehearse(s)
+			m.restore(s)
+			m.dropTable(s)
 			m.goBackAndReturn(s)
 			m.deleteOriginals(s)
 		},
@@ -137,19 +139,29 @@ func (m *mistake) rehearse(s scene) {
 	s.RunPages("end-rehearsal", endsRehearsal)
 }
 
+func (m *mistake) restore(s scene) {
+	yes := rig.Edit{Pattern: "--all", Text: "--all --yes"}
+	_, err := s.TryPages("points-restore", m.asOf(), yes)
+	require.ErrorContains(s.T, err, "pod db-0 in east uses it")
+	inEast := database{s.east}
+	inEast.stop()
+	s.T.Notef("%s", s.RunPages("points-restore", m.asOf(), yes))
+	inEast.start()
+	m.requireTable(inEast)
+}
+
 func (m *mistake) goBackAndReturn(s scene) {
-	yes := rig.Edit{Pattern: "--force", Text: "--force --yes"}
-	_, err := s.TryPages("points-failover", m.asOf(), yes)
-	require.ErrorContains(s.T, err, "db-0")
 	database{s.east}.stop()
-	s.force(func() string { return s.RunPages("points-failover", m.asOf(), yes) })
+	s.force(func() string {
+		return s.RunPages("points-failover", m.asOf(), rig.Edit{Pattern: "--force", Text: "--force --yes"})
+	})
 	inWest := database{s.west}
 	inWest.start()
 	m.requireTable(inWest)
 	inWest.sql("CREATE TABLE written_in_west AS SELECT 1")
-
-	s.T.Notef("%s", s.RunPages("points-return", rig.Edit{Pattern: "--discard east", Text: "--discard east --yes"}))
-	m.returnToEast(s)
+	inWest.stop()
+	s.T.Notef("%s", s.RunPages("failback-after-disaster", rig.Edit{Pattern: "-A", Text: "--all --yes"}))
+	s.requireSameData(claimsOfOrders...)
 }
 
 // returnToEast compares the images instead of starting the database once more.

@@ -118,3 +118,15 @@ func (p *Pair) Capture(ctx context.Context, dir string, during func()) ([]byte, 
 	}
 	return os.ReadFile(path)
 }
+
+// Traffic returns the bytes that have crossed the link so far, in both directions together.
+func (p *Pair) Traffic() (int64, error) {
+	table, err := os.ReadFile("/proc/" + p.East.PID() + "/net/dev")
+	if err != nil {
+		return 0, err
+	}
+	var received, sent, other int64
+	_, counters, _ := strings.Cut(string(table), "link0:")
+	_, err = fmt.Sscan(counters, &received, &other, &other, &other, &other, &other, &other, &other, &sent)
+	return received + sent, err
+}

@@ -1,0 +1,133 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file has the checks and the messages that a forced failover with --as-of shares with volume restore.
+
+var errNotForAll = errors.New("nothing was changed, because --as-of only goes ahead if it can for all selected volumes")
+
+// settleWish returns the wish that the command goes by. It shows the instant that a relative time stands for, and puts
+// that instant into the advice to run the command again.
+func settleWish(r *run.Runner, asked state.Wish, listings []*state.Listing) state.Wish {
+	wish := asked.Resume(listings, time.Now())
+	if wish.AsOf.Equal(asked.AsOf) {
+		wish.Announce(r)
+		return wish
+	}
+	r.Command = r.Command.Replace(volume.FormatAsOf(asked.AsOf), volume.FormatAsOf(wish.AsOf))
+	r.Announce("An earlier run had the same --as-of, so this one keeps to its time, %s.", volume.FormatAsOf(wish.AsOf))
+	return wish
+}
+
+// checkCanGoBack refuses to go back if that could fill a pool, which would block the writes to all of its volumes, or
+// if the mgr isn't there to pause a schedule.
+func checkCanGoBack(ctx context.Context, all []*delivery) error {
+	all = volume.Filter(all, func(d *delivery) bool { return d.choice.GoesBack() })
+	needs, pools := make([]volume.Demand, len(all)), make([]string, len(all))
+	index := map[*delivery]int{}
+	for i, d := range all {
+		index[d] = i
+	}
+	err := volume.ForEach(all, func(d *delivery) error {
+		past, err := d.Pool().Space(ctx, d.choice.Point.Image)
+		if err != nil {
+			return d.Cluster.Unreadable("read the free space", err)
+		}
+		size, err := d.sizeToWrite(ctx, past.Used)
+		if err != nil {
+			return d.Cluster.Unreadable("read its used size", err)
+		}
+		needs[index[d]], pools[index[d]] = volume.Demand{Size: size, Free: past.Available}, past.DataPool
+		_, err = observe.Schedule(ctx, d.Side)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	byCeph := map[string]volume.Demands{}
+	for i, d := range all {
+		byCeph[d.RookNamespace] = append(byCeph[d.RookNamespace], needs[i])
+		if demands := byCeph[d.RookNamespace]; !demands.Fit() {
+			return obstacle.Refuse("going back can take %s or more in %s, and pool %s has only %s free. Add capacity, "+
+				"or raise the pool's quota", volume.FormatBytes(demands.Size()), d.Cluster.Name, pools[i],
+				volume.FormatBytes(needs[i].Free))
+		}
+	}
+	return nil
+}
+
+// sizeToWrite returns how many bytes going back can add to the pool, given the used size of the point.
+func (d *delivery) sizeToWrite(ctx context.Context, pointSize int64) (int64, error) {
+	if d.Image.Exists() {
+		// The rewrite writes the point's data, and zeros over the rest of the present data, which is kept too.
+		present, err := d.Pool().Space(ctx, d.OpenName())
+		return min(pointSize+present.Used, max(d.Image.Size, d.choice.Origin.Size)), err
+	}
+	copied, err := d.Pool().Space(ctx, rbd.UndeletingName(d.ImageName))
+	if rbd.HasNumber(err, rbd.NotFound) {
+		return pointSize, nil
+	}
+	return max(0, pointSize-copied.Used), err
+}
+
+// explainNoPoint adds to the refusal of a volume how to select only one of its namesakes.
+func explainNoPoint(r *run.Runner, d *delivery) error {
+	err := d.choice.Err
+	for _, other := range r.Namesakes(d.Owner) {
+		err = fmt.Errorf("%w. To take back only the other volume that has had this PVC, run the command with %s", err,
+			other.Arguments())
+	}
+	return err
+}
+
+// showPoint tells the user which point the volume gets in the named cluster, or that it already has it.
+func showPoint(r *run.Runner, d *delivery, cluster string) {
+	c := d.choice
+	d.Owner.DataTime = new(c.Time)
+	if c.IsWritten {
+		// Any other time makes it a new command. This one chooses the same points for all volumes, as a rule.
+		again := c.Wish.AsOf.Add(time.Second)
+		if next, _ := d.Kept().AsOf(again, cluster); next.Image != c.Point.Image && !c.Time.Time.Equal(c.Wish.AsOf) {
+			again = c.Time.Time
+		}
+		r.Say(d, "an earlier run has already given it the data of %s, so nothing more is discarded, and it keeps "+
+			"whatever was written since. To go back to that point once more, use --as-of %s", c.Time,
+			volume.FormatAsOf(again))
+		return
+	}
+	r.SayDetail(d, "%s gets the data of the recovery point of %s", cluster, c.Point)
+	if doubt := c.Point.Doubt(); doubt != "" {
+		r.WarnOf(d, "%s", doubt)
+	}
+	if c.Point.DiscardedFor.IsZero() {
+		return
+	}
+	warning := "this recovery point is the state that a command with --as-of has discarded, so it has whatever made " +
+		"you go back then"
+	if !c.Wish.Returns {
+		warning += ". No points are taken in " + cluster + " while the volume is primary there"
+	}
+	r.WarnOf(d, "%s", warning)
+}
+
+// discardedEarlier returns the states that earlier runs with the same time have discarded. One of those runs may have
+// been killed before it could say so.
+func (d *delivery) discardedEarlier() []records.PointSummary {
+	return volume.Filter(d.Kept().Summaries(), func(p records.PointSummary) bool {
+		isOfThisRun := d.discarded != nil && p.Image == d.discarded.Image
+		return !p.DiscardedFor.IsZero() && p.DiscardedFor.Equal(d.choice.Wish.AsOf) && !isOfThisRun
+	})
+}

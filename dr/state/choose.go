@@ -1,0 +1,279 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// Choice is the state that a volume gets. Its Doubts include those about the namespace as a whole.
+type Choice struct {
+	State
+
+	// Err says why the volume gets no data. The other fields are then zero.
+	Err error
+	// Set is the ID of the set that the data is a part of, or zero.
+	Set time.Time
+	// Wish is what a point was chosen for. For the set of a forced failover, its AsOf is the time of the point, and
+	// IsDefault is true.
+	Wish      Wish
+	IsDefault bool
+	// IsWritten is true if an earlier run of the same command has already written the point to the image. The image
+	// keeps its data then, because an application can have used it since.
+	IsWritten bool
+}
+
+// GoesBack returns whether the data of a recovery point still has to be written.
+func (c Choice) GoesBack() bool { return c.Source == Point && !c.IsWritten }
+
+// Renew returns the choice after more data has arrived. A volume that gets its newest state gets that data too. One that
+// goes back to a point keeps to it, so that its group stays together, and the new data is among what is discarded.
+func (c Choice) Renew(l *Listing) Choice {
+	if c.Source != Point {
+		c.State = l.Newest
+	}
+	return c
+}
+
+// Choose is the one place that decides which data a volume gets. It returns a choice for each of the selected volumes,
+// in their order, and doesn't change its arguments.
+//
+//   - With a time, each volume gets its newest recovery point at or before that time.
+//   - Otherwise, the volumes of a consistency group get its newest set. If that won't do for any one member, they all
+//     get their newest states, with the same doubt.
+//   - Any other volume gets its newest state.
+func Choose(n *Namespace, wish Wish) []Choice {
+	choices := make([]Choice, len(n.Selected))
+	for i, l := range n.Selected {
+		if wish.IsNewest() {
+			choices[i] = chooseNewest(l)
+		} else {
+			choices[i] = choosePoint(n, l, wish)
+		}
+	}
+	switch {
+	case !n.IsGroup:
+	case wish.IsNewest():
+		preferSet(n, choices)
+	default:
+		doubtUnlessOneSet(n, choices)
+	}
+	return choices
+}
+
+// chooseNewest doesn't finish a command that had a time, because the application's other volumes may not be selected.
+// The way back to a set is the forced failover's own work.
+func chooseNewest(l *Listing) Choice {
+	var asked time.Time
+	switch {
+	case l.IsRestoreUnfinished() && !l.Restore.IsOfSet:
+		asked = l.Restore.AsOf
+	case l.Interrupted != nil && !l.Interrupted.IsOfSet:
+		asked = l.Interrupted.AsOf
+	case l.Interrupted != nil:
+		s := l.findPoint(l.Interrupted.Image, l.Interrupted.Data)
+		return Choice{State: s, Set: s.Point.Set, Wish: Wish{AsOf: l.Interrupted.AsOf}, IsDefault: true}
+	}
+	if !l.Newest.Exists() {
+		return Choice{Err: l.Missing}
+	}
+	choice := Choice{State: l.Newest}
+	const text = "a command was interrupted while it took this volume back to a recovery point"
+	remedy := "To finish it, run the failover for the same volumes with " + volume.AsOfFlags(asked)
+	// An image that volume restore has demoted again has the data of its point.
+	isReturning := l.Restore.IsWritten && l.Image.Newest().IsOwnDemotion()
+	switch isAffected := !asked.IsZero() && !isReturning && (l.Image.IsHidden || !l.Image.Exists()); {
+	case isAffected && l.Image.IsPrimary():
+		return Choice{Err: obstacle.Refuse("%s. %s", text, remedy)}
+	case isAffected:
+		choice.addDoubt(volume.Doubt{
+			Kind: volume.InterruptedDoubt, Remedy: remedy,
+			Text: text + ", so its newest copy can have the data that you wanted to discard",
+		})
+	}
+	return choice
+}
+
+func (c *Choice) addDoubt(d volume.Doubt) { c.Doubts = append(slices.Clone(c.Doubts), d) }
+
+// findPoint returns the point with this image. If it is gone, the state only has its name and its time.
+func (l *Listing) findPoint(image string, at rbd.DataTime) State {
+	if i := slices.IndexFunc(l.Points, func(s State) bool { return s.Point.Image == image }); i >= 0 {
+		return l.Points[i]
+	}
+	return State{Source: Point, Time: at, Point: records.Point{Image: image, DataTime: at}}
+}
+
+// choosePoint keeps to the point that an earlier run of the same command has chosen.
+func choosePoint(n *Namespace, l *Listing, wish Wish) Choice {
+	if l.PointsErr != nil {
+		return Choice{Err: l.PointsErr}
+	}
+	if earlier := l.Restore; earlier.AsOf.Equal(wish.AsOf) {
+		s := l.findPoint(earlier.Point, earlier.Data)
+		// A copy can have received any data since, unless the command is one that ends with a copy.
+		isInForce := l.isUsable() && !wish.Returns || earlier.Returns && wish.Returns
+		if earlier.IsWritten && isInForce {
+			s.Doubts = nil
+			return Choice{State: s, Set: s.Point.Set, Wish: wish, IsWritten: true}
+		}
+		if l.IsRestoreUnfinished() && s.Point.IsFinished() {
+			return Choice{State: s, Set: s.Point.Set, Wish: wish}
+		}
+	}
+	eligible := l.Kept()
+	hasSets := slices.ContainsFunc(eligible, func(p records.Point) bool { return !p.Set.IsZero() })
+	if _, isMember := n.Kept[l.Location]; isMember && hasSets {
+		if n.SetErr != nil {
+			return Choice{Err: n.SetErr}
+		}
+		eligible = n.Kept.ForAsOf(l.Location, wish.AsOf)
+	}
+	point, err := eligible.AsOf(wish.AsOf, l.Cluster.Name)
+	if err != nil {
+		return Choice{Err: err}
+	}
+	choice := Choice{State: l.findPoint(point.Image, point.DataTime), Set: point.Set, Wish: wish}
+	if choice.IsWritten = l.hasGoneBackUnrecorded(point, wish); choice.IsWritten {
+		choice.Doubts = nil
+	}
+	return choice
+}
+
+// isUsable returns whether the volume is primary in this cluster, or only lacks the last steps for that.
+func (l *Listing) isUsable() bool { return l.Image.IsPrimary() || l.IsBeingUndeleted() }
+
+// hasGoneBackUnrecorded recognizes a finished command in the stored format 2, which has no records.Restore.
+func (l *Listing) hasGoneBackUnrecorded(point records.Point, wish Wish) bool {
+	if l.Restore.Exists() || !l.isUsable() || l.Image.IsHidden || !l.Newest.Time.Time.Equal(point.Time) {
+		return false
+	}
+	discarded := volume.Filter(l.Kept(), func(p records.Point) bool { return !p.DiscardedFor.IsZero() })
+	// A volume that got a new image hasn't discarded anything.
+	return len(discarded) == 0 ||
+		slices.ContainsFunc(discarded, func(p records.Point) bool { return p.DiscardedFor.Equal(wish.AsOf) })
+}
+
+// doubtUnlessOneSet doubts the points of a consistency group that aren't from one set.
+func doubtUnlessOneSet(n *Namespace, choices []Choice) {
+	for i, c := range choices {
+		isOfOtherSet := func(other Choice) bool { return other.Err == nil && !other.Set.Equal(c.Set) }
+		isInSet := !c.Set.IsZero() && !slices.ContainsFunc(choices, isOfOtherSet)
+		// A state that has been discarded is what the application had, and not a new combination.
+		if c.GoesBack() && !isInSet && c.Point.DiscardedFor.IsZero() && len(n.Kept) > 1 {
+			choices[i].addDoubt(volume.Doubt{
+				Kind: volume.NoSetDoubt, Remedy: "volume status -o json shows which points are from a set",
+				Text: fmt.Sprintf("the consistency group %s gets recovery points that aren't from one set, and may "+
+					"not fit together", n.Name),
+			})
+		}
+	}
+}
+
+// preferSet replaces the newest states of a group with its newest set, or else doubts them.
+func preferSet(n *Namespace, choices []Choice) {
+	set := n.Kept.NewestComplete()
+	members := volume.Filter(n.Selected, func(l *Listing) bool { return l.Owner.Release == nil })
+	members = append(members, n.Others...)
+	why := n.SetErr
+	if why == nil {
+		why = checkSet(set, members)
+	}
+	for i, l := range n.Selected {
+		c, part := &choices[i], set.Points[l.Location]
+		// A deleted image doesn't need a usable copy in the trash to get its part.
+		isRefused := c.Err != nil && (l.Image.Exists() || why != nil)
+		switch {
+		case l.Owner.Release != nil || isRefused:
+		case l.hasFinalData(part) && why == nil:
+			c.Set = set.ID
+		case l.hasFinalData(part):
+		case why == nil:
+			*c = choosePart(l, *c, part)
+		case len(members) > 1 && c.Source != Point:
+			// A single member fits together with itself.
+			c.addDoubt(doubtWithoutSet(n, set, why))
+		}
+	}
+}
+
+// choosePart returns a volume's part of a set. It keeps the doubts about the newest state, if there are any.
+func choosePart(l *Listing, newest Choice, part records.Point) Choice {
+	c := Choice{State: l.findPoint(part.Image, part.DataTime), Set: part.Set, Wish: Wish{AsOf: part.Time}}
+	c.IsDefault = true
+	if l.Image.IsPrimary() || len(newest.Doubts) > 0 {
+		c.Doubts = nil
+	}
+	if newest.Source != Point {
+		c.Doubts = slices.Concat(c.Doubts, newest.Doubts)
+	}
+	return c
+}
+
+// hasFinalData returns whether going back to a set could discard writes that the user expects to keep. Pods can have
+// written to a primary image, and a demotion has all writes up to a planned stop, unless the user had already agreed to
+// this part of the set when the demotion arrived.
+func (l *Listing) hasFinalData(part records.Point) bool {
+	if l.isUsable() {
+		return !l.Image.IsHidden
+	}
+	complete, _ := l.Image.NewestComplete()
+	isAgreed := l.IsRestoreUnfinished() && l.Restore.Point == part.Image
+	return complete.IsDemotion() && !isAgreed
+}
+
+// hasBegun returns whether a forced failover has promoted the image to give it this part of a set.
+func (l *Listing) hasBegun(part records.Point) bool {
+	isRecorded := l.Restore.Point == part.Image && (l.Restore.IsWritten || l.Image.IsHidden)
+	isWriting := l.Interrupted != nil && l.Interrupted.Image == part.Image
+	return l.isUsable() && (isRecorded || isWriting || l.Newest.Time.Time.Equal(part.Time))
+}
+
+// checkSet says why the members of a group shouldn't go back to a set. It has the one rule for the age of a set.
+func checkSet(set group.Set, members []*Listing) error {
+	hasBegun, isTooOld, isAgeKnown := false, false, false
+	for _, l := range members {
+		part, isInSet := set.Points[l.Location]
+		switch {
+		case !isInSet:
+			return errors.New("it has no complete set")
+		case l.hasBegun(part):
+			hasBegun = true
+		case l.hasFinalData(part):
+			return fmt.Errorf("an earlier failover has given %s other data", l.Claim.Name)
+		}
+		if l.Newest.Exists() {
+			isAgeKnown = true
+			isTooOld = isTooOld || l.Newest.Time.Time.Sub(set.Time) > group.MaxAge(l.Interval().Duration())
+		}
+	}
+	switch {
+	case hasBegun:
+	case !isAgeKnown:
+		return errors.New("none of its volumes has a copy that shows how old its newest set is")
+	case isTooOld:
+		return errors.New("its newest set is more than three intervals older")
+	}
+	return nil
+}
+
+func doubtWithoutSet(n *Namespace, set group.Set, why error) volume.Doubt {
+	doubt := volume.Doubt{
+		Kind: volume.NoSetDoubt, Remedy: "See " + group.Page,
+		Text: fmt.Sprintf("the consistency group %s gets the newest copies of its volumes, which may not fit "+
+			"together, because %v", n.Name, why),
+	}
+	if set.Exists() {
+		doubt.Remedy = ""
+		doubt.Text += fmt.Sprintf(". To get the set instead, now or afterwards, run the failover with only -n %s "+
+			"--all %s", n.Name, volume.AsOfFlags(set.Latest()))
+	}
+	return doubt
+}

@@ -1,0 +1,226 @@
+package state
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// Namespace has the volumes that are decided together.
+type Namespace struct {
+	Name string
+	// Selected are the volumes for which Choose chooses.
+	Selected []*Listing
+	// Others are the remaining members of a consistency group. They count too, so that all commands decide alike,
+	// whichever members they select. They have no Owner, and those that can't be read have no Newest.
+	Others []*Listing
+	// Kept has the points of all members, or of those that would be members if the namespace were a group.
+	Kept group.Points
+	// IsGroup is true if the namespace is a consistency group, or may be one.
+	IsGroup bool
+	// SetErr says why no set can be used, whichever sets there are.
+	SetErr error
+
+	// mayBeGroup is true if only its sets can show that the namespace has been a group.
+	mayBeGroup bool
+}
+
+// List fills in the listings, which are all in one cluster, and returns them by their namespaces. other is the other
+// cluster, and can be nil. List doesn't scan any image, so a command that is going to write has to call
+// Listing.Examine too. Each error belongs to one volume, which then has no Newest.
+func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]*Namespace, error) {
+	byName := map[string]*Namespace{}
+	for _, l := range listings {
+		name := l.Owner.Key.Namespace
+		if byName[name] == nil {
+			byName[name] = &Namespace{Name: name}
+		}
+		byName[name].Selected = append(byName[name].Selected, l)
+	}
+	var namespaces []*Namespace
+	var others []*Listing
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		n := byName[name]
+		n.findMembers(ctx, other)
+		namespaces = append(namespaces, n)
+		if n.IsGroup || n.mayBeGroup {
+			others = append(others, n.Others...)
+		}
+	}
+	// Another command records its choice before it promotes, so the records have to be read after the images.
+	_ = volume.ForEach(others, func(l *Listing) error {
+		// The user is warned of the members that are left out anyway, so one that can't be read doesn't count.
+		if observe.ReadImage(ctx, l.Side) == nil && l.Image.Exists() {
+			l.noteImage()
+		}
+		return nil
+	})
+	err := volume.ForEach(listings, func(l *Listing) error { return l.readNewest(ctx) })
+	pools := poolPoints{}
+	for _, n := range namespaces {
+		n.readPoints(ctx, pools)
+	}
+	return namespaces, err
+}
+
+// findMembers finds out whether the namespace is a group, and which of its volumes aren't selected.
+func (n *Namespace) findMembers(ctx context.Context, other *volume.Inventory) {
+	first := n.Selected[0]
+	annotations, err := observe.GroupAnnotations(ctx, first.Side)
+	if other != nil && other.Err == nil {
+		there, _ := other.Namespace(ctx, n.Name)
+		annotations = append(annotations, there.Annotations[v1alpha1.ConsistencyGroupAnnotation])
+	}
+	n.IsGroup, n.SetErr, n.Kept = annotations.IsOn() || err != nil, err, group.Points{}
+	selected := map[volume.Location]bool{}
+	for _, l := range n.Selected {
+		selected[l.Location] = true
+		if !l.HasPV() {
+			// A namespace that has been created again has lost its annotation together with the standbys.
+			n.Kept[l.Location], n.mayBeGroup = nil, !annotations.IsOff()
+		}
+	}
+	for _, member := range group.Members(first.Cluster, n.Name) {
+		if n.Kept[member.Location] = nil; !selected[member.Location] {
+			n.Others = append(n.Others, &Listing{Side: new(*member)})
+		}
+	}
+}
+
+// readPoints only reads the pools of the other members if they matter, because their Ceph cluster can be down.
+func (n *Namespace) readPoints(ctx context.Context, pools poolPoints) {
+	hasSets := false
+	for _, l := range n.Selected {
+		pools.fill(ctx, l)
+		hasSets = hasSets || slices.ContainsFunc(l.Points, func(s State) bool { return !s.Point.Set.IsZero() })
+	}
+	if !n.IsGroup && !n.mayBeGroup && !hasSets {
+		return
+	}
+	for _, l := range n.Others {
+		pools.fill(ctx, l)
+	}
+	for _, l := range slices.Concat(n.Selected, n.Others) {
+		if _, isMember := n.Kept[l.Location]; isMember {
+			n.Kept[l.Location] = l.Kept()
+		}
+		if n.SetErr == nil {
+			n.SetErr = l.PointsErr
+		}
+	}
+	n.IsGroup = n.IsGroup || n.mayBeGroup && (n.SetErr != nil || n.Kept.NewestComplete().Exists())
+}
+
+// poolPoints has what has been read of each pool, by its Location without an image.
+type poolPoints map[volume.Location]struct {
+	byVolume map[string]points.List
+	restores map[string]records.Restore
+	err      error
+}
+
+// fill gives a listing its points and its Restore.
+func (pools poolPoints) fill(ctx context.Context, l *Listing) {
+	at := volume.Location{RookNamespace: l.RookNamespace, PoolName: l.PoolName}
+	pool, isRead := pools[at]
+	if !isRead {
+		var all points.List
+		all, pool.restores, pool.err = points.ReadWithRestores(ctx, l.Side)
+		pool.byVolume = map[string]points.List{}
+		for _, p := range all.Finished() {
+			pool.byVolume[p.Volume] = append(pool.byVolume[p.Volume], p)
+		}
+		pools[at] = pool
+	}
+	l.Points, l.PointsErr, l.Restore = nil, pool.err, records.Restore{}
+	for _, p := range pool.byVolume[l.ImageName] {
+		l.Points = append(l.Points, l.stateOf(p))
+	}
+	// A resync replaces the image, and the record then no longer applies.
+	if restore := pool.restores[l.ImageName]; restore.ImageID == l.Image.ID || !l.Image.Exists() {
+		l.Restore = restore
+	}
+}
+
+func (l *Listing) stateOf(p records.Point) State {
+	s := State{
+		Source: Point, Time: p.DataTime, IsUnverified: p.IsUnverified, Point: p,
+		Origin: rbd.Origin{ImageID: p.Kept.ID, Snapshot: p.Kept.Snapshot, Size: p.Kept.Size, NeedsCopy: true},
+	}
+	if p.IsDamaged || l.Verification.MayHaveDamaged(p.Time) {
+		s.Doubts = []volume.Doubt{{Kind: volume.DamagedDoubt, Text: fmt.Sprintf("a verification has found damage in "+
+			"the copy, which the data of %s can have too", p.DataTime)}}
+	}
+	return s
+}
+
+// readNewest sets Newest or Missing, and what that needs.
+func (l *Listing) readNewest(ctx context.Context) error {
+	if !l.Image.Exists() {
+		return l.readTrash(ctx)
+	}
+	l.readVerification(ctx, l.Image)
+	if l.Image.Phase() == rbd.Restoring {
+		saved, err := observe.Saved(ctx, l.Side)
+		if err != nil {
+			l.Missing = err
+			return err
+		}
+		if saved != nil {
+			l.Interrupted = saved.Point
+		}
+	}
+	l.noteImage()
+	l.judge(ctx, l.Image)
+	return nil
+}
+
+// readVerification also asks the other cluster if that answers, because a result is recorded there first. verified is
+// the image of the copy, which can be in the trash.
+func (l *Listing) readVerification(ctx context.Context, verified rbd.Image) {
+	own := *l.Side
+	own.Image = verified
+	sides := []*volume.Side{&own}
+	if l.Peer != nil {
+		sides = append(sides, l.Peer)
+	}
+	l.Verification, l.VerificationErr = nil, nil
+	last := records.NewestVerification(sides, func(s *volume.Side) records.Verification {
+		stored, err := observe.Omap(ctx, s, records.Verifications.Object)
+		l.VerificationErr = errors.Join(l.VerificationErr, err)
+		return records.Verifications.Lookup(stored, s.ImageName)
+	}, time.Now())
+	if last == nil {
+		return
+	}
+	if l.Verification = &last.Verification; last.Result != volume.Equal {
+		return
+	}
+	if restarted, err := observe.LastRestart(ctx, l.Side); err != nil || restarted.After(last.Time) {
+		last.Result = volume.Outdated
+	}
+}
+
+// judge adds to Newest what the last verification and the restarts of rbd-mirror mean for it.
+func (l *Listing) judge(ctx context.Context, verified rbd.Image) {
+	if !l.Newest.Exists() || verified.IsPrimary() && !verified.IsHidden {
+		return
+	}
+	restarted, err := observe.LastRestart(ctx, l.Side)
+	isVerified := points.IsVerified(l.Verification, rbd.ParseTime(verified.Created), restarted)
+	l.Newest.IsUnverified = err != nil || l.Newest.MayBeTorn() || !isVerified
+	// The user has decided about the data of a primary image before.
+	if last := l.Verification; !verified.IsPrimary() && last != nil && last.Result == volume.Different {
+		l.Newest.Doubts = []volume.Doubt{{Kind: volume.DamagedDoubt, Text: last.DescribeDamage()}}
+	}
+}
