@@ -130,6 +130,9 @@ const (
 	// VolumeMetadataKey in the metadata of a protected RBD image has its PersistentVolume as JSON, so that a failover
 	// can create that again too.
 	VolumeMetadataKey = "rook-clusterset.io/pv"
+	// MapOptionsMetadataKey in the metadata of a protected RBD image says how its map options were changed, so that
+	// volume unprotect can undo that in either cluster.
+	MapOptionsMetadataKey = "rook-clusterset.io/map-options"
 	// VerificationsObject is a RADOS object in each mirrored pool. Its omap has the result of the last comparison of
 	// each image with its copy, as JSON, by the name of the image. It also has the checkpoints of the volume agent's
 	// unfinished comparisons.

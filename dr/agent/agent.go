@@ -149,6 +149,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 	r.runPreflight(ctx)
 	guardErr := r.guardStandbyClaims(ctx)
 	r.observe(ctx)
+	remapErr := r.followRemaps(ctx)
 	r.findGroups(ctx)
 	pointsErr := r.keepPoints(ctx)
 	r.assess(ctx)
@@ -157,7 +158,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 		return Report{}, context.Cause(ctx)
 	}
 	report := r.publish(ctx)
-	report.Err = errors.Join(guardErr, report.Err, pointsErr)
+	report.Err = errors.Join(guardErr, remapErr, report.Err, pointsErr)
 	return report, nil
 }
 

@@ -577,7 +577,7 @@ func TestNoAgentReportsProtectedWhileStatusDoesNot(t *testing.T) {
 		"the standby's agent has stopped, and its objects are gone": {change: func(a *drtest.Agents) {
 			a.OfWest.Command.LastWrite = 1
 			a.West.Remove(drtest.ClaimNamed("a"), drtest.VolumeNamed("a"))
-		}, east: status.Unknown},
+		}, east: status.Problem},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

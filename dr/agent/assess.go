@@ -120,6 +120,9 @@ func (r *round) verificationDue(v *agentVolume) time.Time {
 	standby := v.standby()
 	due := nextVerification(v.lastVerification(), rbd.ParseTime(standby.Image.Created), r.VerifyInterval,
 		standby.MirrorRestarted, v.rollback.noticed)
+	if remapped := v.remapped(); !remapped.IsZero() && remapped.Before(due) {
+		due = remapped
+	}
 	// The damage that an unfinished verification has recorded doesn't put off the rest of it.
 	if c := v.seen.Checkpoint; c != nil && c.Began.Before(due) {
 		return c.Began

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -91,13 +92,24 @@ func (g *consistencyGroup) check(ctx context.Context, primary []*volume.Side, lo
 		}
 	}
 	if g.refusal == nil {
-		g.refusal = group.CheckMembers(primary)
+		g.refusal = cmp.Or(group.CheckMembers(primary), g.checkRemapped())
 	}
 	canTake, err := rbd.CanTakeSets(ctx, local)
 	if g.refusal == nil && err == nil && !canTake {
 		g.refusal = obstacle.Refuse("the Ceph library of the volume agent can't make writes wait. Give the agent an " +
 			"image with Ceph 19.2.4, 20.2.1 or later")
 	}
+}
+
+// checkRemapped names a member whose old mapping can ignore the lock with which a set makes writes wait.
+func (g *consistencyGroup) checkRemapped() error {
+	for _, v := range g.volumes {
+		if v.seen.Sites[0].Remap.AwaitsRestart() {
+			return obstacle.Refuse("PVC %s was mapped before it got the settings that mirroring needs. Restart its "+
+				"application as its status says", v.Key.Name)
+		}
+	}
+	return nil
 }
 
 // checkCopies names a member that can't get its part of a set in the standby cluster.

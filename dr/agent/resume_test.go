@@ -343,6 +343,7 @@ func TestRunningVerificationStartsAgainWhenTheMirrorDaemonRestarts(t *testing.T)
 func TestRestartThatIsReportedLateMakesTheCopyDueAgain(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		a := startSlowAgents(w, false, "a")
+		w.East.AllowTrimming("a")
 		// The trimmed range comes after the restart, and mustn't make the result look newer.
 		w.Model.Edit(func() { clear(w.Model.East.Images[drtest.ImageOf("a")].Head[lateObject:]) })
 		w.Mirror(w.East, w.West, "a")
@@ -531,6 +532,7 @@ func measureVerification(t *testing.T, objects int, byAgent bool) (heap int64, s
 		everything := slices.Repeat([]*string{new("data")}, objects)
 		require.NoError(t, w.East.WriteObjects(t.Context(), drtest.ImageOf("a"), everything, false))
 		w.Mirror(w.East, w.West, "a")
+		w.East.AllowTrimming("a")
 		w.Model.Edit(func() {
 			for number := 0; number < objects; number += 2 {
 				w.Model.East.Images[drtest.ImageOf("a")].Head[number] = drtest.ModelObject{}

@@ -46,6 +46,8 @@ type dueVolume struct {
 	// mirrorRestarted is the last restart of the copy's rbd-mirror. rolledBackIn is the time of the snapshot in which
 	// the agent has noticed a rollback, or zero.
 	mirrorRestarted, rolledBackIn time.Time
+	// remapped is when its old mappings ended, if the copy has received a snapshot since. Otherwise, it is zero.
+	remapped time.Time
 }
 
 // checkUndisturbed refuses a checkpoint from before something that can have damaged any part of the copy.
@@ -55,6 +57,8 @@ func (v dueVolume) checkUndisturbed(c records.Checkpoint) error {
 		return obstacle.Refuse("rbd-mirror in %s has restarted, so its verification starts again", peerName)
 	case !c.DataTime.IsZero() && v.rolledBackIn.After(c.DataTime):
 		return obstacle.Refuse("its image has been rolled back, so its verification starts again")
+	case !c.DataTime.IsZero() && !c.DataTime.After(v.remapped):
+		return obstacle.Refuse("its old mappings are gone, so its verification starts again")
 	}
 	return nil
 }
@@ -65,6 +69,8 @@ type attempt struct {
 
 	ended     time.Time
 	hasFailed bool
+	// remapped is that of the dueVolume.
+	remapped time.Time
 	// delay is how long the volume waits for its next turn.
 	delay time.Duration
 }
@@ -111,6 +117,7 @@ func (r *round) queueVerifications() {
 			due = append(due, dueVolume{
 				Location: v.From.Location, key: v.Key, pv: v.From.PV.DeepCopy(), claim: v.From.Claim.DeepCopy(),
 				since: since, mirrorRestarted: v.standby().MirrorRestarted, rolledBackIn: v.rollback.shownAt,
+				remapped: v.remapped(),
 			})
 		}
 	}
@@ -125,7 +132,10 @@ func (r *round) queueVerifications() {
 func (a *Agent) nextDue(now time.Time) (dueVolume, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	allowed := volume.Filter(a.due, func(v dueVolume) bool { return a.attempts[v.Spec()].allows(v.since, now) })
+	allowed := volume.Filter(a.due, func(v dueVolume) bool {
+		last := a.attempts[v.Spec()]
+		return last.allows(v.since, now) || v.remapped.After(last.remapped)
+	})
 	if len(allowed) == 0 {
 		return dueVolume{}, false
 	}
@@ -160,7 +170,7 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	}
 	var outcome verify.Outcome
 	var err error
-	hasAdvanced := false
+	hasAdvanced, remapped := false, due.remapped
 	for isDue && err == nil && !outcome.IsFinished && time.Since(began) < verifyTurn {
 		outcome, err = a.verifyPart(ctx, due)
 		hasAdvanced = hasAdvanced || outcome.HasAdvanced
@@ -173,7 +183,9 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	if a.attempts == nil {
 		a.attempts = map[string]attempt{}
 	}
-	a.attempts[due.Spec()] = a.attempts[due.Spec()].next(outcome, err != nil, time.Now())
+	next := a.attempts[due.Spec()].next(outcome, err != nil, time.Now())
+	next.remapped = remapped
+	a.attempts[due.Spec()] = next
 	return true, err
 }
 

@@ -54,6 +54,7 @@ func (w *World) StartAgents() *Agents {
 
 // NewAgent returns an agent that has just started. It can only read its peer.
 func (w *World) NewAgent(s, peer *Site) *Agent {
+	w.hasHadAgents.Store(true)
 	run := w.Command()
 	cluster := s.Cluster(run)
 	return &Agent{Command: run, Site: s, PeerSite: peer, Agent: &agent.Agent{

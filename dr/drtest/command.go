@@ -135,16 +135,41 @@ func (c *Command) Keep(report run.Report) error {
 	return report.Err()
 }
 
-// Status returns the state of each volume by the name of its PVC.
+// Status returns the result of ReadStatus by the name of each PVC.
 func (c *Command) Status() map[string]status.Status {
 	c.T.Helper()
-	report, err := status.Read(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), 0)
-	require.NoError(c.T, err)
 	byName := map[string]status.Status{}
-	for _, s := range report.Volumes {
+	for _, s := range c.ReadStatus(0).Volumes {
 		byName[s.Claim] = s
 	}
 	return byName
+}
+
+// ReadStatus runs volume status. In a world that has never had an agent, it leaves out the problem which says so, so
+// that a test can tell whether anything else is wrong.
+func (c *Command) ReadStatus(maxAge time.Duration) status.Report {
+	c.T.Helper()
+	report, err := status.Read(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), maxAge)
+	require.NoError(c.T, err)
+	for i := range report.Volumes {
+		if !c.hasHadAgents.Load() {
+			report.Volumes[i] = WithoutMissingAgents(report.Volumes[i])
+		}
+	}
+	return report
+}
+
+// WithoutMissingAgents returns the status that a volume would have if it didn't need the agents.
+func WithoutMissingAgents(s status.Status) status.Status {
+	s.Problems = slices.DeleteFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, "no volume agent") })
+	switch {
+	case s.State != status.Problem || len(s.Problems) > 0:
+	case len(s.Unknown) > 0:
+		s.State = status.Unknown
+	default:
+		s.State = status.Protected
+	}
+	return s
 }
 
 // IsKilled returns whether the command has made its last write.
@@ -186,6 +211,7 @@ var ReadingOperations = []string{
 	"deletions", "trash", "delete_delay", "space", "changed", "checksums", "compare", "saved", "preflight",
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying", "holes",
 	"rolled_back", "object_map", "image_ids", "await_schedule", "peers_are_gone", "can_take_sets",
+	"inherited_map_options", "mons",
 }
 
 // DescribeWrite returns "" for a request that only reads.
@@ -365,10 +391,7 @@ func (c *Command) FailRequests(text string) {
 // The model doesn't take scheduled snapshots, so the age of a copy doesn't count.
 func (w *World) Statuses() status.Report {
 	w.T.Helper()
-	c := w.Command()
-	report, err := status.Read(w.T.Context(), c.Options, w.East.Cluster(c), w.West.Cluster(c), 24*time.Hour)
-	require.NoError(w.T, err)
-	return report
+	return w.Command().ReadStatus(24 * time.Hour)
 }
 
 // AwaitProtected waits until volume status calls a volume protected, and returns that status.

@@ -169,8 +169,21 @@ func (w *World) Spoil(name string) {
 	require.NotEqual(w.T, w.East.Read(name), w.West.Read(name))
 }
 
-// Trim deallocates the first eight objects in east, and lets a snapshot arrive.
+// AllowTrimming removes the map options from the image of a volume, as if an earlier release had protected it.
+func (s *Site) AllowTrimming(name string) {
+	s.T.Helper()
+	require.NoError(s.T, s.Pool().SetMetadata(s.T.Context(), ImageOf(name), rbd.MapOptionsKey, ""))
+}
+
+// Trim calls AllowTrimming and Deallocate.
 func (w *World) Trim(name string) {
+	w.T.Helper()
+	w.East.AllowTrimming(name)
+	w.Deallocate(name)
+}
+
+// Deallocate frees the first eight objects in east, and lets a snapshot arrive.
+func (w *World) Deallocate(name string) {
 	w.T.Helper()
 	if w.Model != nil {
 		w.Model.Edit(func() { clear(w.Model.East.Images[ImageOf(name)].Head[:8]) })

@@ -69,6 +69,9 @@ type ModelSite struct {
 	Blocklist []string
 	// IsMirrorStopped is true while the site has no mirror daemon.
 	IsMirrorStopped bool
+	// MapOptions are those of the pool, and Mons are the addresses of the mons.
+	MapOptions string
+	Mons       []string
 	// HasOldLibrary is true if the script can't take sets.
 	HasOldLibrary bool
 }
@@ -144,6 +147,7 @@ func (m *Model) NewSite(name string) *ModelSite {
 		Model: m, name: name, Images: map[string]*ModelImage{}, aliases: map[string]string{}, Available: 1 << 40,
 		Omaps: map[string]map[string]string{}, DataPool: "data", deletions: map[string][]rbd.Deletion{},
 		Versions: []string{"ceph version 20.2.4 (0a1b2c) tentacle (stable)"},
+		Mons:     []string{"v2:192.0.2.1:3300", "v1:192.0.2.1:6789"},
 	}
 }
 

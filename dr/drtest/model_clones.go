@@ -46,6 +46,7 @@ func (s *ModelSite) clone(i *ModelImage, snapshot uint64, name string) (*ModelIm
 	target := s.Create(name, 0)
 	target.Head, target.parent, target.Parent = slices.Clone(objects), i, &rbd.Parent{Pool: "pool", Image: i.name}
 	target.resize(len(target.Head))
+	target.takeSettings(i)
 	return target, nil
 }
 

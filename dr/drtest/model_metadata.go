@@ -5,6 +5,7 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -43,8 +44,21 @@ func (s *ModelSite) setRestrictions(id string, r rbd.Restrictions) error {
 	return nil
 }
 
+// takeSettings gives the image the lock and the map options of another one.
+func (i *ModelImage) takeSettings(other *ModelImage) {
+	if other.HasLock() && !i.HasLock() {
+		i.Features = append(i.Features, rbd.LockFeature)
+	}
+	for _, key := range []string{rbd.MapOptionsKey, v1alpha1.MapOptionsMetadataKey} {
+		if value := other.Metadata[key]; value != "" {
+			i.Metadata[key] = value
+		}
+	}
+}
+
 // receiveMetadata does what rbd-mirror does at the end of a transfer. It neither copies nor removes an internal key.
 func (i *ModelImage) receiveMetadata(original *ModelImage) {
+	i.takeSettings(original)
 	isMirrored := func(key, _ string) bool { return !strings.HasPrefix(key, ".rbd") }
 	maps.DeleteFunc(i.Metadata, isMirrored)
 	for key, value := range original.Metadata {

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // ErrNoImage is the model's answer for an image that doesn't exist.
@@ -157,7 +158,7 @@ func (s *ModelSite) describe(i *ModelImage) rbd.Image {
 		return rbd.Image{}
 	}
 	found := i.Image
-	found.Report, found.Restrictions = rbd.Report{}, i.restrictions()
+	found.Report, found.Restrictions, found.MapOptions = rbd.Report{}, i.restrictions(), i.Metadata[rbd.MapOptionsKey]
 	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}
@@ -230,6 +231,10 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return map[string]any{
 			"daemons": s.Versions[:max(last, 1)], "client": s.Versions[last], "python": "3.9.23", "missing": s.Missing,
 		}, nil
+	case "inherited_map_options":
+		return s.MapOptions, nil
+	case "mons":
+		return s.Mons, nil
 	case "can_take_sets":
 		return !s.HasOldLibrary, nil
 	case "take_set":
@@ -360,6 +365,8 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 	case "set_metadata":
 		i.Metadata[args[0].(string)] = args[1].(string)
 		maps.DeleteFunc(i.Metadata, func(_, value string) bool { return value == "" })
+	case "enable_lock":
+		i.Features = append(i.Features, rbd.LockFeature)
 	case "space":
 		return rbd.Space{Used: i.Size, DataPool: "pool", Available: s.Available}, nil
 	case "changed":
@@ -405,7 +412,7 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		expected.Namespace.Complete = args[1].(bool)
 		return nil, s.PromoteByForce(ctx, i, expected)
 	case "end_promotion":
-		i.Features = nil
+		i.Features = volume.Filter(i.Features, func(feature string) bool { return feature != "non-primary" })
 	case "replace_snapshots":
 		i.Snapshots = nil
 		s.Snapshot(i, "primary", "primary")

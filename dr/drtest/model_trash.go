@@ -123,6 +123,7 @@ func (s *ModelSite) undeletion(operation string, args []any) (any, error) {
 		target := s.Create(temporary, 0)
 		objects, err := s.imageWithID(origin.ImageID).objectsAt(origin.Snapshot)
 		target.Head = slices.Clone(objects)
+		target.takeSettings(s.imageWithID(origin.ImageID))
 		target.resize(int(origin.Size / ObjectSize))
 		return target.ID, err
 	}

@@ -74,6 +74,8 @@ type World struct {
 	Link       Link
 	// Model is nil with real Ceph.
 	Model *Model
+
+	hasHadAgents atomic.Bool
 }
 
 // Site is one Kubernetes cluster with its Ceph. Its methods fail the test on an error.

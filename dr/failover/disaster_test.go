@@ -280,7 +280,8 @@ func testDisaster(t *testing.T, w *drtest.World) {
 	for _, v := range repaired {
 		c.Names = append(c.Names, v.name)
 	}
-	require.NotContains(t, c.Must(drtest.DiscardEast), "warning")
+	out := c.Must(drtest.DiscardEast)
+	require.Equal(t, strings.Count(out, "warning: no volume agent"), strings.Count(out, "warning"), out)
 	for _, v := range repaired {
 		drtest.RequireData(t, v.want, w.East.Read(v.name), v.name+" in east")
 	}

@@ -172,7 +172,7 @@ func TestCommandsWithoutTheContextOfEast(t *testing.T) {
 		east := volume.Cluster{Name: "east", Err: errors.New("the kubeconfig has no such context")}
 		report, err := status.Read(t.Context(), c.Options, east, w.West.Cluster(c), 0)
 		require.NoError(t, err)
-		require.Equal(t, status.Unknown, report.Volumes[0].State)
+		require.Equal(t, status.Unknown, drtest.WithoutMissingAgents(report.Volumes[0]).State)
 		require.Equal(t, "west", report.Volumes[0].CopyIn)
 		require.ErrorContains(t, failover.Planned(t.Context(), c.Options, east, w.West.Cluster(c), c.Choices).Err(),
 			"add --force")

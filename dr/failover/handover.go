@@ -3,13 +3,9 @@ package failover
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -76,14 +72,9 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 // a moment. If the pod is merely deleted, even a StatefulSet replaces it too quickly, and the new pod goes on waiting.
 func (h *handover) adviseOnWaitingPod(s *volume.Side, pod corev1.Pod) {
 	const delay = "pod %s has been waiting for it, and can take minutes to try again. To start it at once, "
-	owner := ptr.Deref(metav1.GetControllerOf(&pod), metav1.OwnerReference{})
-	deployment, isOfDeployment := strings.CutSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
-	switch {
-	case owner.Kind == "StatefulSet":
-		h.Say(s, delay+"scale StatefulSet %s to 0, and back when the pod is gone", pod.Name, owner.Name)
-	case owner.Kind == "ReplicaSet" && isOfDeployment:
-		h.Say(s, delay+"scale Deployment %s to 0, and back when the pod is gone", pod.Name, deployment)
-	default:
-		h.Say(s, delay+"delete it, and create it again when it is gone", pod.Name)
+	if owner := pvc.ScalableOwner(pod); owner != "" {
+		h.Say(s, delay+"scale %s to 0, and back when the pod is gone", pod.Name, owner)
+		return
 	}
+	h.Say(s, delay+"delete it, and create it again when it is gone", pod.Name)
 }

@@ -20,7 +20,9 @@ func TestOrderOfWrites(t *testing.T) {
 		want    []string
 	}{
 		"protect": {func(w *drtest.World) { w.WithVolumes("a") }, drtest.RunProtect, []string{
-			"east: patch PersistentVolume", "east: set_metadata", "east: mirror enable", "east: schedule add",
+			"east: patch PersistentVolume", "east: set_metadata",
+			"east: set_omap", "east: set_metadata", "east: set_metadata", "east: set_omap",
+			"east: mirror enable", "east: schedule add",
 			"west: set_omap", "west: set_omap", "west: create PersistentVolume",
 			"west: create PersistentVolumeClaim",
 		}},
@@ -72,7 +74,7 @@ func TestOrderOfWrites(t *testing.T) {
 		"unprotect": {protectedThen(func(*drtest.World) {}), drtest.RunUnprotect, []string{
 			"west: delete PersistentVolumeClaim", "west: set_omap", "west: remove_object",
 			"west: delete PersistentVolume", "east: schedule remove", "east: mirror disable", "east: set_metadata",
-			"east: patch PersistentVolume",
+			"east: set_metadata", "east: set_metadata", "east: patch PersistentVolume",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
-	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	plugin "github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
@@ -231,11 +230,10 @@ func TestUntestedReleaseOfCephIsNamed(t *testing.T) {
 				w.Model.Edit(func() { w.Model.West.Versions = c.versions })
 				protectOutput := w.WithVolumes("a", "b").Command().Must(drtest.RunProtect)
 				run := w.Command()
-				report, err := status.Read(t.Context(), run.Options, w.East.Cluster(run), w.West.Cluster(run), 0)
-				require.NoError(t, err)
+				report := run.ReadStatus(0)
 				var statusOutput strings.Builder
-				require.NoError(t, plugin.PrintStatus(&statusOutput, &output.Flags{}, "shop", report),
-					"it is only a warning")
+				err := plugin.PrintStatus(&statusOutput, &output.Flags{}, "shop", report)
+				require.Equal(t, name == "only in the toolbox", err != nil, "only an old toolbox is a problem: %v", err)
 				for _, text := range []string{protectOutput, statusOutput.String()} {
 					if c.want == "" {
 						require.NotRegexp(t, "release|tested", text)

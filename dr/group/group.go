@@ -67,9 +67,9 @@ func Members(cluster *volume.Inventory, namespace string) []*volume.Side {
 // CheckMembers refuses primary volumes of which no set can be taken.
 func CheckMembers(members []*volume.Side) error {
 	for _, s := range members {
-		if !slices.Contains(s.Image.Features, "exclusive-lock") {
-			return obstacle.Refuse("the image of PVC %s lacks the feature exclusive-lock. Convert the volume (%s)",
-				s.Claim.Name, advice.Docs+"use/storage-class.md#convert-an-existing-volume")
+		if !s.Image.HasLock() {
+			return obstacle.Refuse("the image of PVC %s lacks the feature %s: run volume protect", s.Claim.Name,
+				rbd.LockFeature)
 		}
 		if first := members[0]; s.Interval() != first.Interval() {
 			return obstacle.Refuse("PVC %s has a snapshot interval of %s, but PVC %s has %s. Give them the same "+

@@ -129,7 +129,7 @@ func TestGroupWithoutSetsIsAProblemForTheCommandAndBothAgents(t *testing.T) {
 	}{
 		"a volume lacks the lock": {func(g *drtest.Group) {
 			g.Model.Edit(func() { g.Model.East.Images[drtest.ImageOf("b")].Features = nil })
-		}, "the image of PVC b lacks the feature exclusive-lock. Convert the volume"},
+		}, "the image of PVC b lacks the feature exclusive-lock: run volume protect"},
 		"the intervals differ": {
 			func(g *drtest.Group) { g.Command("b").Must(drtest.ProtectEvery("1h")) }, "Give them the same annotation",
 		},

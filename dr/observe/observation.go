@@ -50,6 +50,8 @@ type Site struct {
 	MirrorState     rbdmirror.State
 	MirrorRestarted time.Time
 	NotChecked      []volume.Subject
+	// Remap is nil unless the image is primary, and has had a mapping without the settings that mirroring needs.
+	Remap *records.Remap
 
 	// The remaining fields are only set if HasAPI is true, and only where they matter.
 
@@ -57,6 +59,10 @@ type Site struct {
 	Namespace *corev1.Namespace
 	// ManagedErr refuses a volume that another tool promotes and demotes.
 	ManagedErr error
+	// RemapErr is the result of CheckRemapped.
+	RemapErr error
+	// ToolboxFault is the result of rbd.Preflight.ImageFault for the toolbox, which the volume agent doesn't use.
+	ToolboxFault string
 	// OutdatedPod is the name of a pod that uses the image, although the other cluster has taken it over by force.
 	OutdatedPod string
 	// Sharing says why a primary volume seems to need a consistency group, or is empty.

@@ -11,9 +11,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// agentSilence is the age of its heartbeat at which an agent counts as stopped, as in the alert VolumeAgentMissing.
-const agentSilence = 10 * time.Minute
-
 // Volumes observes the volumes that Find has returned, in the same order. It never fails, because a failed request only
 // leaves its own part of an observation unknown.
 func Volumes(ctx context.Context, found []*volume.Volume) []*Observation {
@@ -63,9 +60,11 @@ func readImages(ctx context.Context, o *Observation) {
 	}
 	for i := range o.Sites {
 		if s := &o.Sites[i]; s.IsRead {
-			stored, err := Omap(ctx, s.Side, records.Images.Object)
-			s.Agent = agentIn(stored, s.ImageName, s.Image)
-			s.Agent.IsSilent, s.Agent.Err = time.Since(s.Agent.Time) > agentSilence, err
+			s.Agent = readAgent(ctx, s.Side)
+			// The command warns if the preflight fails.
+			if found, err := Preflight(ctx, s.Side); err == nil {
+				s.ToolboxFault = found.ImageFault()
+			}
 		}
 	}
 	o.Release = o.FindRelease(time.Now())
@@ -254,6 +253,9 @@ func readVerification(ctx context.Context, o *Observation) {
 			continue
 		}
 		stored[s] = omap
+	}
+	for i := range o.Sites {
+		readRemap(ctx, &o.Sites[i], stored[o.Sites[i].Side])
 	}
 	o.LastVerification, o.Checkpoint = records.VerificationsIn(stored, o.Pair, time.Now())
 }

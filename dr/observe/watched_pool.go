@@ -78,10 +78,12 @@ func (p *Pool) readLocal(ctx context.Context) error {
 		return err
 	}
 	p.PeerRecords = p.CachedPeerRecords
-	if p.Verifications, err = Omap(ctx, p.Local, records.Verifications.Object); err != nil {
-		return err
+	if err := p.images.Update(ctx, p.Local.Pool()); err != nil {
+		return p.Local.Cluster.Unreadable("list the images of pool "+p.Local.PoolName, err)
 	}
-	return p.Local.Cluster.Unreadable("list the images of pool "+p.Local.PoolName, p.images.Update(ctx, p.Local.Pool()))
+	// This object has the records.Remaps. In this order, an image whose settings have just changed has its record.
+	p.Verifications, err = Omap(ctx, p.Local, records.Verifications.Object)
+	return err
 }
 
 func (p *Pool) readPeer(ctx context.Context, now time.Time) error {

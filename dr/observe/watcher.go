@@ -116,6 +116,9 @@ func (r *Reading) readObjects(ctx context.Context) error {
 		pool.Heartbeat = records.Heartbeat{
 			Time: r.Time.UTC(), MirrorState: state, MirrorRestarted: latest(restarted, recorded.MirrorRestarted),
 		}
+		if pool.PeerErr != nil {
+			pool.Heartbeat.PeerProblem = pool.PeerErr.Error()
+		}
 	}
 	return err
 }

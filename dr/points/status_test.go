@@ -81,7 +81,7 @@ func TestStatusSaysWhyNoPointsAreTaken(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				c.change(withThreePoints(w))
 				got := w.Command().Status()["a"]
-				require.Equal(t, status.Protected, got.State, got.Problems)
+				require.Equal(t, name != "the agent has stopped", got.State == status.Protected, got.Problems)
 				if c.want == "" {
 					require.Empty(t, got.Warnings)
 					return

@@ -41,6 +41,9 @@ import (
 //	flatten               With --flatten, a clone has its own copy of all data.
 //	mark the PV           In the first cluster, the PV has the reclaim policy Retain and our annotations, and the
 //	                      image has a description of the PV in its metadata. Nothing is mirrored yet.
+//	make it safe          The image has the map options and the lock that mirroring needs. If a mapping can lack them,
+//	                      a record says so first, and the volume isn't called protected.
+//	list the mappings     That record has the mappings that have to end, or is gone if no copy can be damaged.
 //	pass on the           Both clusters have a record of the allowed ServiceAccounts and the I/O limits, so a forced
 //	restrictions          failover keeps them however early it comes. A copy that exists has them too.
 //	start mirroring       Ceph copies the image once. When that copy has arrived, a forced failover finds it through
@@ -104,6 +107,8 @@ func (p protector) steps() []run.Step[*task] {
 		{Name: "restore the PVC", Each: p.restoreClaim, When: needsOnlyClaim, IsIndependent: true},
 		{Name: "flatten", Each: p.flattenSource, When: isClone, IsIndependent: true},
 		{Name: "mark the PV", Each: p.markSource, When: isMirrored, IsIndependent: true},
+		{Name: "make it safe", Each: p.makeSafe, When: isMirrored, IsIndependent: true},
+		{Name: "list the mappings", All: p.listOldMappings, When: (*task).hasUnlistedMappings, IsIndependent: true},
 		{Name: "pass on the restrictions", Each: p.passOnRestrictions, When: isMirrored, IsIndependent: true},
 		{Name: "start mirroring", Each: p.startMirroring, When: isMirrored, IsIndependent: true},
 		{Name: "pass on the interval", Each: p.passOnInterval, When: isMirrored, IsIndependent: true},
@@ -125,6 +130,8 @@ type task struct {
 	interval rbd.Interval
 	// scheduleErr refuses a volume whose schedule had missed a snapshot when the command began.
 	scheduleErr error
+	// remap is nil unless the volume has, or has had, a mapping without the settings that mirroring needs.
+	remap *records.Remap
 }
 
 // findTasks returns the selected volumes of the first cluster that are in mirrored pools.
@@ -305,7 +312,6 @@ func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].To.Cluster.Name)
 	}
 	mirrored := volume.Filter(remaining, func(t *task) bool { return !t.onlyClaim })
-	risk.WarnOfUnsafeClasses(p.Runner, volume.BothSides(mirrored))
 	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
 	risk.WarnOfMissingGroups(ctx, p.Runner, volume.Sources(mirrored))
 	risk.WarnOfUserIDs(ctx, p.Runner, mirrored)
@@ -469,9 +475,6 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	if t.scheduleErr != nil {
 		return t.scheduleErr
 	}
-	if err := records.CheckNotDamaged(ctx, t.Pair); err != nil {
-		return err
-	}
-	p.Conclude(t, "protected: %s has a complete copy, and gets a new one every %s", t.To.Cluster.Name, t.interval)
-	return nil
+	return risk.ConcludeMirrored(ctx, p.Runner, t.Volume,
+		fmt.Sprintf("%s has a complete copy, and gets a new one every %s", t.To.Cluster.Name, t.interval))
 }

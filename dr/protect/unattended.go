@@ -51,8 +51,8 @@ func CheckFlattening(ctx context.Context, p volume.Pair, underWay []volume.Pair)
 	return err
 }
 
-// StartFirstCopy marks a volume, enables its mirroring and schedules its snapshots. It doesn't wait for the copy, and
-// returns a pending error while a node that uses the volume isn't Ready.
+// StartFirstCopy marks a volume, makes it safe to mirror, enables its mirroring and schedules its snapshots. It doesn't
+// wait for the copy, and returns a pending error while a node that uses the volume isn't Ready.
 func StartFirstCopy(ctx context.Context, r *run.Runner, v *volume.Volume) error {
 	if _, err := observe.CheckNodesReady(ctx, v.From); err != nil {
 		return err
@@ -61,6 +61,14 @@ func StartFirstCopy(ctx context.Context, r *run.Runner, v *volume.Volume) error 
 	t := &task{Volume: v}
 	if err := p.markSource(ctx, t); err != nil {
 		return err
+	}
+	if err := p.makeSafe(ctx, t); err != nil {
+		return err
+	}
+	if t.hasUnlistedMappings() {
+		if err := p.listOldMappings(ctx, []*task{t}); err != nil {
+			return err
+		}
 	}
 	if err := p.startMirroring(ctx, t); err != nil {
 		return err

@@ -46,6 +46,8 @@ type Image struct {
 	Progress uint64 `json:"progress,omitempty"`
 	// Restrictions are as the image has them, so they aren't sanitized.
 	Restrictions Restrictions `json:"restrictions,omitzero"`
+	// MapOptions is the value of MapOptionsKey in the image's metadata.
+	MapOptions string `json:"map_options,omitempty"`
 	// IsHidden is true while a forced failover keeps clients from opening the image. See Pool.Hide.
 	IsHidden bool `json:"-"`
 }

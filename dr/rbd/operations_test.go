@@ -17,7 +17,7 @@ import (
 // notInTheModel are the operations that no command on volumes sends. They concern the link between the clusters,
 // and the tests of packages peering and agent have answers of their own for them.
 var notInTheModel = []string{
-	"end_sessions", "mark_way_back", "mirror_needs", "mons", "note_shared_key_seen", "transfers",
+	"end_sessions", "mark_way_back", "mirror_needs", "note_shared_key_seen", "transfers",
 }
 
 // A request names its operation in a string, so the compiler can't tell if one of the three has missed a change.

@@ -16,12 +16,12 @@ import (
 //
 // Users have these names in their clusters. A constant may move, but its value must stay readable.
 var storedNames = map[string]string{
-	"ops.clones.KEPT_SNAPSHOT":        "kept",
-	"ops.clones.TEMPORARY_SNAPSHOT":   "rook-clusterset-temporary",
-	"ops.failover.SAVED_KEY":          "rook-clusterset.io/saved-snapshot",
-	"ops.peer_keys.EXPOSURE_ENTRY":    "rook-clusterset/exposed-peer-key",
-	"ops.peer_keys.WAY_BACK_KEY":      "rook-clusterset-way-back",
-	"ops.restore.DIFFERENCES_KEY":     "rook-clusterset.io/differing-sets",
+	"ops.clones.KEPT_SNAPSHOT":      "kept",
+	"ops.clones.TEMPORARY_SNAPSHOT": "rook-clusterset-temporary",
+	"ops.failover.SAVED_KEY":        "rook-clusterset.io/saved-snapshot",
+	"ops.peer_keys.EXPOSURE_ENTRY":  "rook-clusterset/exposed-peer-key",
+	"ops.peer_keys.WAY_BACK_KEY":    "rook-clusterset-way-back",
+	"ops.restore.DIFFERENCES_KEY":   "rook-clusterset.io/differing-sets", "rook-clusterset.io/map-options",
 	"ops.undeletion.TEMPORARY_SUFFIX": "-rook-clusterset-undeleting",
 }
 

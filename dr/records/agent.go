@@ -25,6 +25,8 @@ type Heartbeat struct {
 	MirrorState rbdmirror.State `json:"mirrorState,omitempty"`
 	// GuardProblem says why the agent couldn't bring its StandbyClaims up to date in that round.
 	GuardProblem string `json:"guardProblem,omitempty"`
+	// PeerProblem says why the agent couldn't read the pool in the other cluster, without which it verifies nothing.
+	PeerProblem string `json:"peerProblem,omitempty"`
 	// ImageFault is the result of rbd.Preflight.ImageFault for the agent's container.
 	ImageFault string `json:"imageFault,omitempty"`
 }

@@ -5,10 +5,11 @@
 // writing them doesn't take the exclusive lock of an image, which could blocklist a node that is briefly away. A record
 // can come from the other cluster, so code that reads one has to assume that it may be wrong or malicious.
 //
-// Five things belong to an image, and so are kept elsewhere:
+// Six things belong to an image, and so are kept elsewhere:
 //
 //   - The metadata of a protected image has its PersistentVolume under v1alpha1.VolumeMetadataKey, which Ceph mirrors
 //     with the data. See DecodePV.
+//   - It also says how the image's map options were changed. See mapping.Edit.
 //   - During a forced failover, a second image has the data to restore, and describes it in its metadata. See
 //     rbd.Saved.
 //   - For the same time, the volume's image has an alias in place of its name. See rbd.Pool.Hide.
@@ -53,6 +54,9 @@ var (
 	Verifications = Table[Verification]{Object: v1alpha1.VerificationsObject}
 	// Checkpoints has the agent's unfinished comparisons, by the name of the image, which can't contain a slash.
 	Checkpoints = Table[Checkpoint]{Object: v1alpha1.VerificationsObject, Prefix: "checkpoint/"}
+	// Remaps has the primary images whose copies can't be trusted yet because of an old mapping, by their names. volume
+	// protect and the agent write it.
+	Remaps = Table[Remap]{Object: v1alpha1.VerificationsObject, Prefix: "remap/"}
 	// Points describes each recovery point by the name of its image, from before that image is created until it has
 	// been deleted. The agent, volume failover and the commands that delete points write it.
 	Points = Table[Point]{Object: v1alpha1.RecoveryPointsObject}

@@ -88,13 +88,3 @@ func LastVerification(ctx context.Context, sides ...*volume.Side) (*volume.Verif
 	}
 	return &record.Verification, err
 }
-
-// CheckNotDamaged refuses a volume whose copy is known to be damaged. A command calls it before it reports that the
-// volume is protected.
-func CheckNotDamaged(ctx context.Context, p volume.Pair) error {
-	last, err := LastVerification(ctx, p.Sides()...)
-	if err != nil {
-		return err
-	}
-	return last.CheckNotDamaged()
-}

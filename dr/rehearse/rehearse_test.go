@@ -16,7 +16,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 	plugin "github.com/rook-clusterset/rook-clusterset/plugin/volume"
 )
@@ -238,8 +237,7 @@ func TestStatusListsARehearsalWithItsAge(t *testing.T) {
 				time.Sleep(10 * time.Minute)
 				c := w.Command()
 				c.Namespace = namespace
-				report, err := status.Read(t.Context(), c.Options, w.East.Cluster(c), w.West.Cluster(c), 0)
-				require.NoError(t, err)
+				report := c.ReadStatus(0)
 				var printed strings.Builder
 				require.NoError(t, plugin.PrintStatus(&printed, &output.Flags{}, namespace, report), printed.String())
 				require.Equal(t, isListed, strings.Contains(strings.Join(strings.Fields(printed.String()), " "),

@@ -2,6 +2,7 @@ package resync_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,7 +24,7 @@ func TestDiscardedImageCanBeRecoveredUntilTheTimeShown(t *testing.T) {
 		require.Contains(t, wrong.Output(), "a: warning: west took it over by force")
 
 		output := w.Command().Must(drtest.DiscardEast)
-		require.NotContains(t, output, "warning")
+		require.Equal(t, strings.Count(output, "warning: no volume agent"), strings.Count(output, "warning"))
 		drtest.RequireData(t, kept, w.East.Read("a"), "the new copy")
 		recovered, until := w.RecoverFromTrash(w.East)
 		drtest.RequireData(t, discarded, recovered, "the image in the trash")

@@ -16,7 +16,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -430,13 +430,9 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 	if err := change.PassOnRestrictions(ctx, r.Runner, t.Pair); err != nil {
 		return err
 	}
-	// An image that hasn't been replaced keeps its damage.
-	if err := records.CheckNotDamaged(ctx, t.Pair); err != nil {
-		return err
-	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
-	r.Conclude(t, "protected: %s has a complete copy", t.To.Cluster.Name)
-	return nil
+	// An image that hasn't been replaced keeps its damage, which makes this fail.
+	return risk.ConcludeMirrored(ctx, r.Runner, t.Volume, t.To.Cluster.Name+" has a complete copy")
 }
 
 // clearRecords removes the last verification, and the records of this and of any abandoned resync. It also records that

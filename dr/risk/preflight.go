@@ -21,7 +21,17 @@ const releasesPage = advice.Docs + "reference/limits.md#ceph-releases"
 // now, and not during a disaster, that the commands may fail there. A cluster that doesn't answer is left out, because
 // the command reports that anyway.
 func RunPreflight(ctx context.Context, r *run.Runner, a, b *volume.Inventory) {
-	var warnings []advice.Warning
+	r.WarnOfAll(preflightWarnings(ctx, a, b, ToolboxWarnings))
+}
+
+// WarnOfReleases is RunPreflight without the faults of the toolbox, which volume status reports as problems.
+func WarnOfReleases(ctx context.Context, r *run.Runner, a, b *volume.Inventory) {
+	r.WarnOfAll(preflightWarnings(ctx, a, b, releaseWarnings))
+}
+
+func preflightWarnings(
+	ctx context.Context, a, b *volume.Inventory, judge func(rbd.Preflight, string) []advice.Warning,
+) (warnings []advice.Warning) {
 	asked := sets.New[[2]string]()
 	for _, s := range append(a.Pools(), b.Pools()...) {
 		cluster := [2]string{s.Cluster.Name, s.RookNamespace}
@@ -33,23 +43,35 @@ func RunPreflight(ctx context.Context, r *run.Runner, a, b *volume.Inventory) {
 			warnings = append(warnings,
 				advice.Warning{Subject: s.Cluster.Name, Text: fmt.Sprint("the Ceph release is unknown: ", err)})
 		} else {
-			warnings = append(warnings, ToolboxWarnings(found, s.Cluster.Name)...)
+			warnings = append(warnings, judge(found, s.Cluster.Name)...)
 		}
 	}
-	r.WarnOfAll(warnings)
+	return warnings
 }
 
 // ToolboxWarnings returns the warnings about the named cluster, for a preflight that has run in its toolbox.
 func ToolboxWarnings(p rbd.Preflight, cluster string) (warnings []advice.Warning) {
+	if fault := p.ImageFault(); fault != "" {
+		warnings = append(warnings,
+			advice.Warning{Subject: cluster, Text: "the image of Rook's toolbox " + fault, Remedy: toolboxRemedy + "."})
+	}
+	return append(warnings, releaseWarnings(p, cluster)...)
+}
+
+const toolboxRemedy = "Give Deployment rook-ceph-tools the image of the CephCluster, or the volume commands may fail " +
+	"in a disaster (" + releasesPage + ")"
+
+// DescribeToolboxFault returns a message for the ImageFault of the toolbox in the named cluster.
+func DescribeToolboxFault(cluster, fault string) string {
+	return fmt.Sprintf("the image of Rook's toolbox in %s %s. %s", cluster, fault, toolboxRemedy)
+}
+
+func releaseWarnings(p rbd.Preflight, cluster string) (warnings []advice.Warning) {
 	add := func(text, remedy string) {
 		warning := advice.Warning{Subject: cluster, Text: text, Remedy: remedy + " (" + releasesPage + ")."}
 		if !slices.ContainsFunc(warnings, func(other advice.Warning) bool { return other.Text == text }) {
 			warnings = append(warnings, warning)
 		}
-	}
-	if fault := p.ImageFault(); fault != "" {
-		add("the image of Rook's toolbox "+fault, "Give Deployment rook-ceph-tools the image of the CephCluster, or "+
-			"the volume commands may fail in a disaster")
 	}
 	for _, v := range p.Versions() {
 		switch {

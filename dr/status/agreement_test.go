@@ -292,7 +292,7 @@ func faultsOfTheGuard() map[string]fault {
 			cause: func(a *drtest.Agents) { removeList(a.West); stop(a.OfWest) }, state: status.Problem,
 			text: "isn't running",
 			differences: map[string]difference{
-				eastsAgent: {status.Unknown, "it only knows west's objects from the agent there", volume.Objects},
+				eastsAgent: {status.Problem, "it only knows west's objects from the agent there", volume.Objects},
 			},
 		},
 		"the policy is gone, and the agent has stopped": {
@@ -300,7 +300,7 @@ func faultsOfTheGuard() map[string]fault {
 			state: status.Problem,
 			text:  notEnforced,
 			differences: map[string]difference{
-				eastsAgent: {status.Unknown, "it only knows west's objects from the agent there", volume.Objects},
+				eastsAgent: {status.Problem, "it only knows west's objects from the agent there", volume.Objects},
 			},
 		},
 		"the binding is for another policy": {cause: func(a *drtest.Agents) {
@@ -400,10 +400,7 @@ func faultsOfCeph() map[string]fault {
 			inModel(func(m *drtest.Model) { m.IsSchedulerStuck = true })(a)
 		}, state: status.Unknown, text: "no route to host"},
 		"the standby's agent has stopped": {
-			cause: func(a *drtest.Agents) { stop(a.OfWest) }, state: status.Protected,
-			differences: map[string]difference{
-				eastsAgent: {status.Unknown, "it only knows west's objects from the agent there", volume.Objects},
-			},
+			cause: func(a *drtest.Agents) { stop(a.OfWest) }, state: status.Problem, text: "nothing verifies the copy",
 		},
 		"the primary's agent has stopped, and its PV could be deleted": {
 			cause: func(a *drtest.Agents) {
@@ -413,7 +410,7 @@ func faultsOfCeph() map[string]fault {
 				})
 			}, state: status.Problem, text: "can delete both images",
 			differences: map[string]difference{
-				westsAgent: {status.Protected, "it only knows east's objects from the agent there", volume.Objects},
+				westsAgent: {status.Problem, "it only knows east's objects from the agent there", volume.Objects},
 			},
 		},
 	}
@@ -446,7 +443,7 @@ func faultsOfEncryption() map[string]fault {
 			cause: func(a *drtest.Agents) { with(east, rbd.Daemon{})(a); stop(a.OfWest) }, state: status.Problem,
 			text: "without encryption",
 			differences: map[string]difference{
-				eastsAgent: {status.Unknown, "its key can't read the options of its own Ceph cluster", volume.Objects},
+				eastsAgent: {status.Problem, "its key can't read the options of its own Ceph cluster", volume.Objects},
 			},
 		},
 	}

@@ -46,15 +46,14 @@ type Work struct {
 // The volumeChecks only need what both agents can read, which is the pools of both clusters.
 var volumeChecks = []func(*verdict){
 	checkNotDeleted, checkReads, checkImages, checkAgreement, checkSites, checkCopies, checkVerification, checkRelease,
-	checkGroup,
+	checkGroup, checkAgents, checkRemapVerified,
 }
 
 // The siteChecks need the API server of a cluster, and checkSites applies them to each one that has been read. An agent
 // publishes their result for the other agent.
 var siteChecks = []func(*verdict, observe.Direction){
 	checkUnmanaged, checkNotShadowed, checkObjects, checkPrimary, checkStandby, checkDeleteDelay, checkGuard,
-	checkEncryption, checkAgentImage,
-	checkPoints,
+	checkEncryption, checkAgentImage, checkToolbox, checkMapping, checkPoints,
 }
 
 // verdict is a Status while the checks add to it.

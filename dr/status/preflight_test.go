@@ -31,11 +31,12 @@ func TestAgentThatNeedsAnotherImageSaysSo(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.Model.Edit(func() { w.Model.West.Missing = []string{"IoCtx::mapext"} })
 		a := w.WithVolumes("a").StartAgents()
-		a.Await("a", status.Protected)
+		a.Await("a", status.Problem)
 		require.Equal(t, 1,
 			strings.Count(a.OfWest.Command.Output(), "the image of the volume agent lacks IoCtx::mapext"))
-		require.Contains(t, drtest.Encode(w.Command().Status()["a"].Warnings),
-			"the image of the volume agent in west lacks IoCtx::mapext")
+		problems := drtest.Encode(w.Command().Status()["a"].Problems)
+		require.Contains(t, problems, "the image of the volume agent in west lacks IoCtx::mapext")
+		require.Contains(t, problems, "the image of Rook's toolbox in west lacks IoCtx::mapext")
 	})
 }
 
@@ -88,7 +89,7 @@ func TestImageOfAnAgentThatHasStoppedIsStillNamed(t *testing.T) {
 		last := records.Heartbeat{Time: time.Now().Add(-time.Hour), ImageFault: "has Ceph 20.2.1"}
 		require.NoError(t, records.Heartbeats.Put(t.Context(), w.WithProtected("a").West.SideOf("a"), "", last))
 		require.Regexp(t, "the volume agent in west, which hasn't worked since .+, has Ceph 20.2.1",
-			drtest.Encode(w.Command().Status()["a"].Warnings))
+			drtest.Encode(w.Command().Status()["a"].Problems))
 	})
 }
 
@@ -127,6 +128,7 @@ func TestRepairSurvivesACrashInTheSearchForHoles(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				w.WithProtected("a").Spoil("a")
+				w.East.AllowTrimming("a")
 				command := w.Command()
 				command.Before = func(_ *drtest.Site, request string) error {
 					if strings.HasPrefix(request, "holes") {

@@ -94,9 +94,8 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 	}
 
 	inUse := volume.Filter(shown, func(v *volume.Volume) bool { return volume.IsProtected(v) && v.Release == nil })
-	risk.RunPreflight(ctx, r, first, second)
+	risk.WarnOfReleases(ctx, r, first, second)
 	risk.WarnOfSharedKeys(ctx, r, first, second)
-	risk.WarnOfUnsafeClasses(r, volume.BothSides(inUse))
 	risk.WarnOfImmediateBinding(r, volume.BothSides(inUse))
 	risk.WarnOfUserIDs(ctx, r, inUse)
 	return nil

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
-	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -70,15 +68,8 @@ func checkPeerAgent(v *verdict, d observe.Direction) {
 	hasCompleteCopy := s.HasCopy() && s.Image.DataTime(d.There.Image) != nil
 	needsStandby := hasCompleteCopy && d.There.Image.IsPrimary() && v.Released == nil
 	switch {
-	case !s.IsRead:
+	case !s.IsRead || agent.IsSilent:
 		v.addUnchecked(s.Cluster.Name, volume.Objects)
-		return
-	case agent.IsSilent:
-		v.addUnchecked(s.Cluster.Name, volume.Objects)
-		if needsStandby {
-			v.add(fmt.Errorf("no volume agent is running in %s, so it is unknown whether a pod could use the copy. "+
-				"Check that the agent there is installed for pool %s", s.Cluster.Name, s.PoolName))
-		}
 		return
 	case agent.Record.IsUnknown:
 		v.add(fmt.Errorf(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
@@ -232,19 +223,6 @@ func checkDeleteDelay(v *verdict, d observe.Direction) {
 
 // checkEncryption checks that nobody can read the data on its way to the copy.
 func checkEncryption(v *verdict, d observe.Direction) { v.add(d.Here.EncryptionErr) }
-
-// checkAgentImage passes on what the preflight of the cluster's volume agent has found. That includes an agent that has
-// gone silent, because its image is the likely cause.
-func checkAgentImage(v *verdict, d observe.Direction) {
-	agent, name := d.Here.Agent, "the volume agent in "+d.Here.Cluster.Name
-	if agent.ImageFault == "" {
-		return
-	}
-	if agent.IsSilent {
-		name += ", which hasn't worked since " + agent.Time.UTC().Format(time.RFC3339) + ","
-	}
-	v.addWarning("%s", risk.DescribeAgentFault(name, records.QuoteAgent(agent.ImageFault)))
-}
 
 // checkGuard checks that the cluster would refuse a new PVC that shadows the copy. A cluster without a volume agent
 // isn't expected to, and an agent that works lists a new standby PVC in its next round.

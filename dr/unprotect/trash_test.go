@@ -1,6 +1,7 @@
 package unprotect_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +19,8 @@ func TestUnprotectLeavesTheCopyIfTheOriginalDisappears(t *testing.T) {
 		w.West.SetDeleteDelay(0)
 		id, run := w.West.Image("a").ID, w.Command()
 		run.AfterWrite = func() {
-			if run.Written[len(run.Written)-1] == "east: set_metadata" {
+			// The third one is the last write to the original.
+			if strings.Count(drtest.Encode(run.Written), "east: set_metadata") == 3 && w.East.Image("a").Exists() {
 				w.East.RBD("rm pool/%s", drtest.ImageOf("a"))
 			}
 		}

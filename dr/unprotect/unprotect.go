@@ -38,6 +38,7 @@ import (
 //	                      mirrored, and a forced failover would still find it through its metadata. If it has no
 //	                      delete delay, its ID has been recorded first.
 //	end mirroring         The schedule is gone, mirroring is disabled, and rbd-mirror moves the copy to the trash.
+//	                      The original then gets its former map options back.
 //	wait for the removal  The copy is in the trash, and its PV is gone. The remaining PV still has our annotations,
 //	                      which lead the next run to the volume, and the reclaim policy Retain.
 //	delete the copy       A copy without a delete delay is gone from the trash, and so is the record of its ID.
@@ -241,6 +242,12 @@ func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 		if err := change.RecordRestrictions(ctx, r.Runner, side, rbd.Restrictions{}); err != nil {
 			return err
 		}
+		if err := change.ForgetRemap(ctx, r.Runner, side); err != nil {
+			return err
+		}
+	}
+	if err := change.RestoreMapOptions(ctx, r.Runner, s); err != nil {
+		return err
 	}
 	return r.Change(ctx, s, "remove the PersistentVolume from the image's metadata",
 		func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.VolumeMetadataKey, "") })

@@ -50,10 +50,11 @@ func TestRepairNeverLosesAWriteOfTheKernel(t *testing.T) {
 			}
 			w.East.Provision(name, name, flags...)
 			fill(w.East, name, "first", false)
-			w.Command(name).Must(drtest.ProtectEvery("1d"))
-			fill(w.West, name, "spoiled", true)
+			// This mapping ignores the lock that protect enables.
 			device, err := kernel.Map(ctx, drtest.ImageOf(name), "notrim,noshare")
 			require.NoError(t, err)
+			w.Command(name).Must(drtest.ProtectEvery("1d"))
+			fill(w.West, name, "spoiled", true)
 
 			// The command only writes each range once, so the test repeats its request while the kernel writes.
 			c, passes := w.Command(name), 0

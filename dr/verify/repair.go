@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/mapping"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -71,7 +71,7 @@ func checkRepairSpace[V Item](ctx context.Context, volumes []V) error {
 // any other. Only for plain images have tests shown that a repair never overwrites a concurrent write of the
 // application.
 func unprovenKind(s *volume.Side) string {
-	options, isKernel := pvc.MapOptions(s.PV)
+	options, isKernel := mapping.Options(s.PV, s.Image.MapOptions)
 	switch {
 	case s.Image.Parent != nil:
 		return "a clone"

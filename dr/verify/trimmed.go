@@ -6,8 +6,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/mapping"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -17,9 +19,12 @@ import (
 // is damage, also if the original has zeros. Only the comparison applies this rule. Everything else reads its result.
 
 // canBeTrimmed returns whether the holes of a volume can be space that a file system has freed. On a raw block volume,
-// the application can rely on reading zeros from them.
-func canBeTrimmed(pv *corev1.PersistentVolume) bool {
-	options, _ := pvc.MapOptions(pv)
+// the application can rely on reading zeros from them. An old mapping doesn't have the options of the image yet.
+func canBeTrimmed(pv *corev1.PersistentVolume, i rbd.Image, remap *records.Remap) bool {
+	if remap.AwaitsRestart() {
+		i.MapOptions = ""
+	}
+	options, _ := mapping.Options(pv, i.MapOptions)
 	return !pvc.IsBlock(pv) && !slices.Contains(options, "notrim")
 }
 
@@ -29,8 +34,9 @@ func canBeTrimmed(pv *corev1.PersistentVolume) bool {
 func (c comparer) readTrimmable(
 	ctx context.Context, original *volume.Side, snapshot uint64, sets []int64,
 ) (map[int64][]byte, error) {
-	if !canBeTrimmed(original.PV) {
-		return map[int64][]byte{}, nil
+	remap, _, err := records.Remaps.Get(ctx, original, original.ImageName)
+	if err != nil || !canBeTrimmed(original.PV, original.Image, remap.For(original.Image)) {
+		return map[int64][]byte{}, err
 	}
 	holes, err := original.Pool().Holes(ctx, original.OpenName(), snapshot, sets)
 	if rbd.HasCrashed(err) {

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
 func TestCanBeTrimmed(t *testing.T) {
@@ -32,7 +34,7 @@ func TestCanBeTrimmed(t *testing.T) {
 			if c.isBlock {
 				pv.Spec.VolumeMode = new(corev1.PersistentVolumeBlock)
 			}
-			require.Equal(t, c.want, canBeTrimmed(pv))
+			require.Equal(t, c.want, canBeTrimmed(pv, rbd.Image{}, nil))
 		})
 	}
 }

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
-	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -36,6 +35,7 @@ func TestZerosAreDamageUnlessTrimmingExplainsThem(t *testing.T) {
 		"written-with-notrim": {"krbd:notrim,noshare", loseWriteOfZeros, volume.Different},
 		"written":             {"", loseWriteOfZeros, volume.Different},
 		"removed-with-notrim": {"notrim", (*drtest.World).Trim, volume.Different},
+		"removed":             {"", (*drtest.World).Deallocate, volume.Different},
 		"trimmed":             {"", (*drtest.World).Trim, volume.Equal},
 	}
 	names := slices.Sorted(maps.Keys(kinds))
@@ -60,7 +60,7 @@ func TestZerosAreDamageUnlessTrimmingExplainsThem(t *testing.T) {
 			require.Equal(t, kinds[name].want, found.Verification.Result, name)
 			require.Equal(t, isDamaged, strings.Contains(drtest.Encode(found.Problems), "--repair"), name)
 			require.Equal(t, kinds[name].want, a.OfWest.Status(name).Verification.Result, name)
-			require.Equal(t, isDamaged, a.OfEast.Status(name).State == status.Problem, name)
+			require.Equal(t, isDamaged, strings.Contains(drtest.Encode(a.OfEast.Status(name).Problems), "--repair"), name)
 		}
 		c := w.Command("written")
 		c.DryRun = true

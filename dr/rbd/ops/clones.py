@@ -6,6 +6,7 @@ import rbd
 
 from ops import connection
 from ops.execution import Failure
+from ops.mapping import is_setting
 from ops.omaps import omap_entries
 from ops.removal import remove_image
 from ops.snapshots import create_user_snapshot
@@ -38,7 +39,7 @@ def clone(pool, name, snapshot, target):
 
     1. It removes any existing image named target.
     2. It creates the clone, which inherits the metadata of its parent.
-    3. It removes the inherited metadata one key at a time, except for the options of librbd.
+    3. It removes the inherited metadata one key at a time, except for the settings.
 
     A kill can leave no image named target, or a clone that still has some of its parent's metadata. The parent's data
     never changes, and another call starts again from the first step.
@@ -52,8 +53,7 @@ def clone(pool, name, snapshot, target):
     except CANNOT_CLONE_ERRORS as error:
         raise Failure(str(error), errno.EOPNOTSUPP)
     with rbd.Image(pool, target) as image:
-        # The keys that begin with conf_ are options of librbd. The others describe the parent.
-        for key in [key for key, _ in image.metadata_list() if not key.startswith("conf_")]:
+        for key in [key for key, _ in image.metadata_list() if not is_setting(key)]:
             image.metadata_remove(key)
 
 

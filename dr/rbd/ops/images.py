@@ -22,6 +22,8 @@ FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD
 MIRROR_STATES = {rbd.RBD_MIRROR_IMAGE_ENABLED: "enabled", rbd.RBD_MIRROR_IMAGE_DISABLING: "disabling"}
 # This list is indexed by the values of librbd's enum.
 SNAPSHOT_STATES = ["primary", "demoted", "non-primary", "demoted"]
+# The image can be in the other cluster, so its map options are cut short.
+MAX_MAP_OPTIONS = 4096
 
 
 def describe(pool, name):
@@ -52,6 +54,7 @@ def describe_image(pool, image):
         "user_snapshots": [{"id": snapshot["id"], "name": snapshot["name"]} for snapshot in snapshots
                            if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
         "restrictions": restrictions_of(pool, image.id()),
+        "map_options": metadata_value(image, "conf_rbd_default_map_options")[:MAX_MAP_OPTIONS],
     }
     if image.data_pool_id() != pool.get_pool_id():
         description["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())

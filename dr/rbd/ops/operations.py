@@ -8,8 +8,8 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fencing, images, mirror_status, mirroring, objects, omaps, peer_keys, pools,
-                 preflight, removal, restore, restrictions, sets, transport, undeletion, verify)
+from ops import (clones, failover, fencing, images, mapping, mirror_status, mirroring, objects, omaps, peer_keys,
+                 pools, preflight, removal, restore, restrictions, sets, transport, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -20,6 +20,8 @@ OPERATIONS = {function.__name__: function for function in (
 
     images.describe, images.report, images.descendants, images.clients, images.images, images.image_ids,
     images.deletions, images.image_versions, images.transfers, images.metadata, images.set_metadata,
+
+    mapping.inherited_map_options, mapping.enable_lock,
 
     mirror_status.replaying,
 

@@ -14,6 +14,7 @@ from ops.encoding import encode_text
 from ops.execution import Failure, fail_if_caller_is_gone, in_turns
 from ops.failover import compare_snapshots, fail_if_removed
 from ops.images import describe_image, metadata_value, mirror_snapshots
+from ops.mapping import copy_settings
 from ops.pools import allocated_bytes, space_for_copy
 from ops.removal import fail_if_in_use, id_of, make_writable, remove_image, remove_mirror_snapshots
 from ops.restore import offsets_of, sets_to_compare, write_piece
@@ -62,6 +63,7 @@ def copy_for_undeletion(pool, name, origin):
                 fail_if_caller_is_gone()
                 write_piece(image, source, offset)
 
+            copy_settings(source, image)
             image.resize(origin["size"])
             in_turns(offsets_of(image, sets_to_compare(pool, image, source, snapshot, None)), copy_piece)
             image.flush()

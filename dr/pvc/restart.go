@@ -1,0 +1,50 @@
+package pvc
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+)
+
+// ScalableOwner returns the Deployment or the StatefulSet of a pod, such as "Deployment web", or "".
+func ScalableOwner(pod corev1.Pod) string {
+	owner := ptr.Deref(metav1.GetControllerOf(&pod), metav1.OwnerReference{})
+	deployment, isOfDeployment := strings.CutSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
+	switch {
+	case owner.Kind == "StatefulSet":
+		return describeOwner(owner)
+	case owner.Kind == "ReplicaSet" && isOfDeployment:
+		return "Deployment " + deployment
+	}
+	return ""
+}
+
+// DescribeRemap says how to make the nodes map the volume again, in a sentence without a period. Deleting a pod isn't
+// enough, because the kubelet keeps the mapping if the next pod comes soon.
+func (v *Volume) DescribeRemap(pods []corev1.Pod) string {
+	var steps []string
+	for _, pod := range pods {
+		if !v.IsUsedBy(pod) {
+			continue
+		}
+		step := "stop pod " + pod.Name
+		if scalable := ScalableOwner(pod); scalable != "" {
+			step = "scale " + scalable + " to 0"
+		} else if owner := metav1.GetControllerOf(&pod); owner != nil {
+			step = "stop " + describeOwner(*owner)
+		}
+		steps = append(steps, step)
+	}
+	released := "kubectl get volumeattachments no longer lists " + v.PV.Name
+	if len(steps) == 0 {
+		return "No pod uses it, so wait until " + released + ", and stop any other client of its image"
+	}
+	slices.Sort(steps)
+	return fmt.Sprintf("Restart the application in %s once: %s, and start it again when %s", v.Cluster.Name,
+		strings.Join(slices.Compact(steps), " and "), released)
+}
