@@ -239,26 +239,30 @@ PROOF = $(WITH_NODES) ROOK_CLUSTERSET_STEPS=$(STEPS) ROOK_CLUSTERSET_KEEP_CLUSTE
   go test -count=1 -p 1 -timeout $(if $(KEEP),0,$(PROOF_TIMEOUT)) -v
 
 NODE_CONTROLS := TestCleanUpAfterACrash|TestPodsOfAllKindsOfNodesReachEachOther
+MAIN_PROOF = $(PROOF) -skip '^(TestRange|TestMoveFaults|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
 GUEST_PACKAGES := qemu-system-x86 e2fsprogs xz-utils
 
-E2E_TARGETS := e2e e2e-controls e2e-range e2e-move-faults e2e-rook e2e-prepare
+E2E_TARGETS := e2e e2e-short e2e-controls e2e-range e2e-move-faults e2e-rook e2e-prepare
 .PHONY: $(E2E_TARGETS)
 $(E2E_TARGETS): export PATH := $(PATH):/usr/sbin:/sbin
 
 e2e: e2e-prepare ## Test two real clusters with overlapping networks and real Ceph (root, Debian 12)
 ifeq ($(STEPS),)
-	$(PROOF) -skip '^(TestRange|TestMoveFaults|TestControls|$(NODE_CONTROLS))$$' ./e2e/support/node ./e2e/proof
+	$(MAIN_PROOF)
 	$(PROOF) -parallel 8 ./e2e/movemon
 	@e2e/proof/cephfs.sh
 else
 	$(PROOF) -run '^TestProof$$' ./e2e/proof
 endif
 
+e2e-short: e2e-prepare ## Test the same without CephFS and without the script that moves a mon
+	$(MAIN_PROOF)
+
 e2e-controls: e2e-prepare ## Test what e2e assumes about Ceph and about its own nodes
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
 	$(PROOF) -run '^($(NODE_CONTROLS)|TestControls)$$' ./e2e/support/node ./e2e/proof
 
-e2e-range: e2e-prepare ## Test the same with the range provider, without Submariner
+e2e-range: e2e-prepare ## Test two real clusters with the range provider, without Submariner
 	$(PROOF) -run '^TestRange$$' ./e2e/proof
 
 e2e-move-faults: e2e-prepare ## Test faults while mons move, with real Ceph

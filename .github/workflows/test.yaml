@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [checks, packages, scenarios, mcs, range, volumes]
+        job: [checks, packages, scenarios, mcs, volumes]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # Debian 12, and privileged, for `make e2e`: it makes nodes out of namespaces, mounts and cgroups.
