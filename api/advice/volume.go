@@ -12,6 +12,12 @@ func Volume(args ...string) Command {
 	return Command{text: strings.Join(words, " "), place: inBoth, isPlain: true}
 }
 
+// DeleteNamespace returns the command that deletes a namespace in the cluster of a context.
+func DeleteNamespace(context, namespace string) Command {
+	text := "kubectl " + quote("--context="+context) + " delete namespace " + quote(namespace)
+	return Command{text: text, place: inBoth, isPlain: plainValue.MatchString(namespace)}
+}
+
 // Replace returns the command with another value in place of one of its arguments, or of the end of one. Neither value
 // may need quotes.
 func (c Command) Replace(old, value string) Command {

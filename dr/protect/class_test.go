@@ -34,7 +34,6 @@ func TestEveryPVInThePeerGetsTheSecretsOfItsClass(t *testing.T) {
 		},
 		"a rehearsal": func(w *drtest.World) string {
 			w.Command().Must(drtest.RunProtect)
-			w.West.Add(&corev1.Namespace{Name: "trial"})
 			w.Command().Must(drtest.RunRehearse)
 			return "trial/a"
 		},

@@ -20,14 +20,16 @@ import (
 //
 // These are the steps, and what an interruption after each one leaves behind:
 //
-//	lock                A brief lock in the second cluster, which expires. It keeps the points from being deleted, and
-//	                    another run from replacing a clone, until the command ends.
-//	read                Nothing.
+//	check the namespace    Nothing. It comes before the lock, because it can ask a question.
+//	lock                   A brief lock in the second cluster, which expires. It keeps the points from being deleted,
+//	                       and another run from replacing a clone, until the command ends.
+//	read                   Nothing.
 //	choose the points
 //	check
 //	warn
-//	clone               The record, and perhaps a clone that is too small. The next run replaces that clone.
-//	write the objects   The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
+//	create the namespace   A missing namespace, and then its NetworkPolicy. The next run adds a missing policy.
+//	clone                  The record, and perhaps a clone that is too small. The next run replaces that clone.
+//	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // StartAsOf is like Start, but gives each PVC the data of the volume's newest recovery point at or before a time. It
 // only needs the name of the first cluster. If a selected volume has no such point, it doesn't change anything.
@@ -41,7 +43,7 @@ func StartAsOf(
 			return err
 		}
 		wish.Announce(r)
-		rehearsal := &pointRehearser{Runner: r, into: into, cluster: to, wish: wish}
+		rehearsal := &pointRehearser{Runner: r, into: into, plan: &namespacePlan{}, cluster: to, wish: wish}
 		run.Steps(ctx, r, volumes, rehearsal.steps())
 		return nil
 	})
@@ -108,17 +110,27 @@ type pointRehearser struct {
 
 func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
 	return []run.Step[*rehearsedVolume]{
+		{Name: "check the namespace", All: r.readAndCheckNamespace},
 		{Name: "lock", All: run.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
 		{Name: "read", All: r.readTarget},
 		{Name: "choose the points", All: r.choosePoints},
 		{Name: "check", Each: r.checkObjects},
 		{Name: "warn", All: r.warnOfPoints},
+		{Name: "create the namespace", All: r.createNamespace},
+		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
 		{Name: "clone", Each: r.clonePoint, When: (*rehearsedVolume).needsClone},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
 }
 
-// readTarget runs with the lock, so that it sees the PVCs of a run that has just finished.
+func (r *pointRehearser) readAndCheckNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
+	if err := r.readTarget(ctx, volumes); err != nil {
+		return err
+	}
+	return r.checkNamespace(ctx, volumes)
+}
+
+// readTarget runs again with the lock, so that it sees the PVCs of a run that has just finished.
 func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVolume) error {
 	r.target = observe.ReadInventory(ctx, r.cluster, r.into)
 	return r.checkTarget(ctx, volumes[0].To.Cluster)

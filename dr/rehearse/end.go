@@ -30,11 +30,16 @@ import (
 //	delete the clone      The clone, the CSI driver's record and our own record are gone, in that order. With the
 //	                      clone, Ceph removes the snapshot that it has kept for it.
 
-// End removes the volumes of the rehearsal in the selected namespace, after the user has agreed.
+// End removes the volumes of the rehearsal in the selected namespace, after the user has agreed. It leaves the
+// namespace itself.
 func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		c := cleanup{r}
-		volumes, err := c.findVolumes(ctx, cluster)
+		inventory := observe.ReadInventory(ctx, cluster, r.Namespace)
+		if inventory.Err != nil {
+			return inventory.Err
+		}
+		volumes, err := c.findVolumes(ctx, inventory)
 		if err != nil {
 			return err
 		}
@@ -43,6 +48,9 @@ func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report 
 				r.Namespace, cluster.Name)
 		}
 		run.Steps(ctx, r, volumes, c.steps())
+		if r.Report().Err() == nil {
+			c.explainNamespace(ctx, inventory)
+		}
 		return nil
 	})
 }
@@ -60,11 +68,7 @@ func (c cleanup) steps() []run.Step[*rehearsedVolume] {
 	}
 }
 
-func (c cleanup) findVolumes(ctx context.Context, in volume.Cluster) ([]*rehearsedVolume, error) {
-	cluster := observe.ReadInventory(ctx, in, c.Namespace)
-	if cluster.Err != nil {
-		return nil, cluster.Err
-	}
+func (c cleanup) findVolumes(ctx context.Context, cluster *volume.Inventory) ([]*rehearsedVolume, error) {
 	var volumes []*rehearsedVolume
 	// A pool can have been disconnected since the rehearsal began.
 	for _, pool := range cluster.Pools() {

@@ -32,6 +32,8 @@ import (
 // These are the steps, and what an interruption after each one leaves behind:
 //
 //	check                  Nothing. It leaves out the volumes that an earlier run has already cloned.
+//	check the namespace    Nothing.
+//	create the namespace   A missing namespace, and then its NetworkPolicy. The next run adds a missing policy.
 //	take a snapshot        One more mirror snapshot. Each of these steps has a lock of its own.
 //	wait for the snapshot
 //	take a snapshot
@@ -39,8 +41,8 @@ import (
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
-// The selection has to be limited to one namespace. A consistency group gets its newest set if a forced failover
-// would give it that.
+// It is created if it doesn't exist. The selection has to be limited to one namespace. A consistency group gets its
+// newest set if a forced failover would give it that.
 func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
@@ -48,7 +50,9 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 		if err != nil {
 			return err
 		}
-		rehearsal := rehearser{Runner: r, into: into, target: observe.ReadInventory(ctx, to, into)}
+		rehearsal := rehearser{
+			Runner: r, into: into, target: observe.ReadInventory(ctx, to, into), plan: &namespacePlan{},
+		}
 		if err := rehearsal.checkTarget(ctx, selected[0].From.Cluster); err != nil {
 			return err
 		}
@@ -75,6 +79,8 @@ type rehearser struct {
 	into string
 	// target is the standby cluster, with the PVCs of the rehearsal's namespace.
 	target *volume.Inventory
+	// plan is filled in by checkNamespace.
+	plan *namespacePlan
 }
 
 // rehearsedVolume is the rehearsal of one volume.
@@ -102,8 +108,11 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 	release := run.Unlock[*rehearsedVolume](r.Runner)
 	return []run.Step[*rehearsedVolume]{
 		{Name: "check", Each: r.check},
+		{Name: "check the namespace", All: r.checkNamespace},
 		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
 		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
+		{Name: "create the namespace", All: r.createNamespace},
+		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
 		{Name: "lock", All: lock, When: needsClone},
 		{Name: "take a snapshot", Each: r.snapshot, When: needsClone},
 		{Name: "unlock", All: release},
@@ -149,8 +158,8 @@ func (r rehearser) checkTarget(ctx context.Context, source *volume.Inventory) er
 	// If the user may not list namespaces, the labels aren't checked.
 	namespace, _ := r.target.Namespace(ctx, r.into)
 	if r.into == r.Namespace || inUse.Has(r.into) || pvc.AcceptsStandby(namespace) {
-		return obstacle.Refuse("namespace %s has protected volumes, or is labeled for them. Create a new namespace in "+
-			"%s for the rehearsal, and name it with --into", r.into, r.target.Name)
+		return obstacle.Refuse("namespace %s has protected volumes, or is labeled for them. Give --into a new name, "+
+			"and the command creates that namespace in %s", r.into, r.target.Name)
 	}
 	return nil
 }
@@ -226,6 +235,10 @@ func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *
 			at.Handle = handle.String()
 		}
 		s.PV = pvc.RehearsalPV(source, &v.To.Volume, s.Claim, at)
+	}
+	if r.isNamespaceMissing(ctx) {
+		// An API server can only try out a PVC in a namespace that exists.
+		return s.CheckClaimName()
 	}
 	return s.CheckClaimable(ctx)
 }

@@ -183,7 +183,8 @@ func TestRehearsalRefusesASnapshotFromAroundARestart(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		c := w.WithProtected("a").Command()
 		c.AfterWrite = func() {
-			if c.Writes == 2 {
+			// The namespace and its policy come before the two snapshots.
+			if c.Writes == 4 {
 				require.NoError(t, w.West.RestartMirror(t.Context()))
 			}
 		}

@@ -2,8 +2,8 @@ package volume
 
 import "github.com/rook-clusterset/rook-clusterset/api/advice"
 
-// DoubtKind names a reason to think that a command would lose data, or hand out the wrong data. The user accepts doubts
-// by their kind.
+// DoubtKind names a reason to think that a command would lose data, hand out the wrong data, or let a rehearsal act on
+// the real world. The user accepts doubts by their kind.
 type DoubtKind string
 
 // The values of DoubtKind.
@@ -17,13 +17,15 @@ const (
 	DamagedDoubt DoubtKind = "damaged"
 	// NoSetDoubt means that the volumes of a consistency group wouldn't get data from one instant.
 	NoSetDoubt DoubtKind = "no-set"
-	// InterruptedDoubt means that a command with --as-of hasn't finished, so that the newest copy can have the data that
-	// the user wanted to discard.
+	// InterruptedDoubt means that a command with --as-of hasn't finished, so that the newest copy can have the data
+	// that the user wanted to discard.
 	InterruptedDoubt DoubtKind = "interrupted"
 	// NewerDataDoubt means that a resync would discard the version that may be the newer one.
 	NewerDataDoubt DoubtKind = "newer-data"
 	// DeletedByMistakeDoubt means that the application may still need a volume whose PVC is gone.
 	DeletedByMistakeDoubt DoubtKind = "deleted-by-mistake"
+	// NotIsolatedDoubt means that the application of a rehearsal could connect to the outside from its namespace.
+	NotIsolatedDoubt DoubtKind = "not-isolated"
 )
 
 // Doubt is a reason to leave a volume alone, unless the user accepts it. --force and --yes don't.

@@ -20,7 +20,8 @@ func endRehearsalCommand() *cobra.Command {
 		Short: "Delete the PVCs and clones of a rehearsal",
 		Long: "End the rehearsal in a namespace. After asking for confirmation, the command deletes the PVCs, " +
 			"PersistentVolumes and images that volume rehearse has created for that namespace, and nothing else. " +
-			"Stop the application first.\n" +
+			"Stop the application first. The namespace stays, even if volume rehearse has created it, because it " +
+			"holds your application.\n" +
 			"The command also works after an interrupted rehearsal, and after the namespace has been deleted.",
 		Example: "  " + output.Program + " volume end-rehearsal west -n shop-rehearsal",
 	}

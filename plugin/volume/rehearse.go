@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/cluster"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
@@ -34,8 +35,10 @@ func rehearseCommand() *cobra.Command {
 			"instead. That only needs the cluster TO, and also works if the original has been deleted. If a " +
 			"volume has no such point, the command doesn't change anything, and lists the times that exist. To try " +
 			"another time, end the rehearsal or use another namespace.\n" +
-			"The namespace must already exist. An application that you start there has real data, so it may send " +
-			"real mail or write to real backups. Keep it from doing so first: see " +
+			"The application has real data in a rehearsal, so it could send real mail or write to real backups. If " +
+			"the namespace doesn't exist, the command therefore creates it with a NetworkPolicy that doesn't let its " +
+			"pods open connections. If an existing namespace isn't isolated, the command asks whether to go ahead, " +
+			"unless you add --accept=not-isolated. See " +
 			advice.Docs + "use/failover.md#rehearse-a-disaster\n" +
 			"The command needs Ceph 19 or later in TO. Run volume end-rehearsal when you have finished.",
 		Example: "  " + output.Program + " volume rehearse east west -n shop --all --into shop-rehearsal\n" +
@@ -43,8 +46,9 @@ func rehearseCommand() *cobra.Command {
 			"  " + output.Program + " volume rehearse east west -n shop --all --into before \\\n" +
 			"    --as-of 2027-01-31T14:00:00Z",
 	}
-	cmd.Flags().StringVar(&into, "into", "", "namespace in the second cluster to create the PVCs in")
+	cmd.Flags().StringVar(&into, "into", "", "namespace for the PVCs in the second cluster, created if it is missing")
 	asOf.addTo(cmd, "use")
+	o.addAccept(cmd, volume.NotIsolatedDoubt)
 	o.CompleteFlag(cmd, "into", cluster.NamespaceNames)
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		switch {

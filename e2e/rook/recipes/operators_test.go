@@ -135,9 +135,9 @@ func (p *recipe) deployDatabase(ctx context.Context, st rig.T) {
 
 func (p *recipe) rehearseDatabase(ctx context.Context, st rig.T) {
 	t := p.Terminal(ctx, st)
-	t.RunPages("rehearsal-namespace")
-	t.RunPages("cnpg-rehearsal-policy")
 	t.RunPages("rehearse")
+	t.RunPages("rehearsal-policy")
+	t.RunPages("cnpg-rehearsal-policy")
 	t.RunPages("cnpg-rehearse")
 	newPostgresCluster(t, "west", "shop-rehearsal").check("first", "rehearsed")
 	t.RunPages("end-rehearsal", rig.Edit{Pattern: "end-rehearsal west", Text: "end-rehearsal west --yes"})

@@ -39,9 +39,9 @@ func awaitNewSet(s scene) {
 
 func rehearseGroup(s scene) {
 	rehearsed := database{s.rehearsal()}
-	s.RunPages("rehearsal-namespace")
 	out := s.RunPages("rehearse")
 	s.T.Notef("%s", out)
+	s.RunPages("rehearsal-policy")
 	s.RunPages("rehearsal-app")
 	rehearsed.waitUntilUp()
 	rehearsed.requireSound()

@@ -122,7 +122,6 @@ func (m *mistake) requireTable(d database) {
 
 func (m *mistake) rehearse(s scene) {
 	dropped := time.Now()
-	s.RunPages("rehearsal-namespace")
 	out := s.RunPages("points-rehearse", m.asOf())
 	s.T.Notef("%s", out)
 	s.RunPages("rehearsal-app")

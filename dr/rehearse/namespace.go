@@ -1,0 +1,161 @@
+package rehearse
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// The application of a rehearsal has real data and real settings, so its namespace has to be isolated. The command
+// creates a missing namespace with a NetworkPolicy. It never changes a namespace that it hasn't created, because a
+// policy would also cut off whatever else runs there.
+
+const (
+	policyName = "no-egress"
+	// policyPage shows the policies of a rehearsal.
+	policyPage = advice.Docs + "use/failover.md#the-namespace-of-a-rehearsal"
+)
+
+// namespacePlan says what the command has to create before the first PVC.
+type namespacePlan struct {
+	needsNamespace, needsPolicy bool
+}
+
+func newNamespace(name string) *corev1.Namespace {
+	return &corev1.Namespace{Name: name, Labels: v1alpha1.ManagedLabels()}
+}
+
+// newPolicy returns a policy that doesn't let the pods of the namespace open any connection.
+func newPolicy(namespace string) *networkingv1.NetworkPolicy {
+	return &networkingv1.NetworkPolicy{
+		Namespace: namespace, Name: policyName, Labels: v1alpha1.ManagedLabels(),
+		Spec: networkingv1.NetworkPolicySpec{PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress}},
+	}
+}
+
+// checkNamespace fills in the plan, and refuses all volumes if the namespace won't be isolated and the user doesn't
+// accept that. It can ask a question, so the command must not hold a lock for which a failover would wait.
+func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
+	if r.isNamespaceMissing(ctx) {
+		*r.plan = namespacePlan{needsNamespace: true, needsPolicy: true}
+		if err := r.target.Client.Create(ctx, newNamespace(r.into), client.DryRunAll); err != nil {
+			return obstacle.Refuse("namespace %s doesn't exist in %s, and can't be created: %w. Have it created "+
+				"with the NetworkPolicy from %s", r.into, r.target.Name, err, policyPage)
+		}
+		return nil
+	}
+	// If the user may not list namespaces, this one counts as the user's own.
+	namespace, _ := r.target.Namespace(ctx, r.into)
+	if namespace.DeletionTimestamp != nil {
+		return obstacle.Refuse("namespace %s in %s is being deleted. Run this command again when it is gone, or "+
+			"choose another namespace with --into", r.into, r.target.Name)
+	}
+	list := &networkingv1.NetworkPolicyList{}
+	err := r.target.Client.List(ctx, list, client.InNamespace(r.into))
+	policies := list.Items
+	hasPolicy := slices.ContainsFunc(policies, func(p networkingv1.NetworkPolicy) bool { return p.Name == policyName })
+	if v1alpha1.IsManaged(namespace.Labels) && !hasPolicy {
+		r.plan.needsPolicy = true
+		policies = append(policies, *newPolicy(r.into))
+	}
+	if found := isolationOf(policies); err != nil || !found.isIsolated() {
+		doubt := r.describeDoubt(found, err)
+		for _, v := range volumes {
+			v.AddDoubt(doubt)
+		}
+		run.SettleDoubts(r.Runner, volumes, "rehearse with these volumes in namespace "+r.into)
+	}
+	return nil
+}
+
+// isNamespaceMissing returns false if that is unknown, because the namespaces can't be listed.
+func (r rehearser) isNamespaceMissing(ctx context.Context) bool {
+	namespace, err := r.target.Namespace(ctx, r.into)
+	return err == nil && namespace.Name == ""
+}
+
+// describeDoubt explains why the namespace doesn't count as isolated. listErr is the error of listing its policies.
+func (r rehearser) describeDoubt(found isolation, listErr error) volume.Doubt {
+	const useNew = "Let the command create an isolated namespace by giving --into a new name, or "
+	doubt := volume.Doubt{Kind: volume.NotIsolatedDoubt}
+	switch {
+	case listErr != nil:
+		doubt.Text = fmt.Sprintf("the application might send real mail or write to real backups from namespace %s "+
+			"in %s, whose NetworkPolicies can't be listed: %v", r.into, r.target.Name, listErr)
+		doubt.Remedy = useNew + "check for yourself that this one has the policy from " + policyPage
+	case found.openedBy != "":
+		doubt.Text = fmt.Sprintf("NetworkPolicy %s lets pods of namespace %s in %s connect to the outside, so the "+
+			"application could send real mail or write to real backups", found.openedBy, r.into, r.target.Name)
+		doubt.Remedy = useNew + "replace that policy with the one from " + policyPage
+	default:
+		doubt.Text = fmt.Sprintf("no NetworkPolicy restricts the egress of all pods of namespace %s in %s, so the "+
+			"application could send real mail or write to real backups", r.into, r.target.Name)
+		doubt.Remedy = useNew + "add the policy from " + policyPage
+	}
+	return doubt
+}
+
+// createNamespace carries out the plan. The label of the namespace tells the next run to add the policy, if this one
+// is interrupted between the two writes.
+func (r rehearser) createNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
+	s := volumes[0].throwaway
+	cluster, owner := s.Cluster, client.FieldOwner(v1alpha1.Manager)
+	if r.plan.needsNamespace {
+		err := r.Change(ctx, s, "create the namespace "+r.into, func() error {
+			return cluster.Client.Create(ctx, newNamespace(r.into), owner)
+		})
+		if apierrors.IsAlreadyExists(err) {
+			return obstacle.Refuse("somebody else has created namespace %s in %s in the meantime. Run this command "+
+				"again", r.into, cluster.Name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if !r.plan.needsPolicy {
+		return nil
+	}
+	err := r.Change(ctx, s, "create the NetworkPolicy "+r.into+"/"+policyName, func() error {
+		return client.IgnoreAlreadyExists(cluster.Client.Create(ctx, newPolicy(r.into), owner))
+	})
+	if err != nil {
+		return err
+	}
+	if r.plan.needsNamespace && !r.DryRun {
+		r.Announce("If the network plugin of %s enforces NetworkPolicies, the pods of namespace %s can't open any "+
+			"connection, not even to each other or to DNS. To allow those, see %s", cluster.Name, r.into, policyPage)
+	}
+	return nil
+}
+
+// checkInNewNamespace makes up for the check that planObjects has to leave out if the namespace is missing.
+func (r rehearser) checkInNewNamespace(ctx context.Context, v *rehearsedVolume) error {
+	if !r.plan.needsNamespace {
+		return nil
+	}
+	return v.throwaway.CheckClaimable(ctx)
+}
+
+// explainNamespace says how to delete a namespace that volume rehearse has created. end-rehearsal doesn't delete it,
+// because it holds the user's application.
+func (c cleanup) explainNamespace(ctx context.Context, cluster *volume.Inventory) {
+	// If the user may not list namespaces, there is no advice.
+	namespace, _ := cluster.Namespace(ctx, c.Namespace)
+	if !v1alpha1.IsManaged(namespace.Labels) || namespace.DeletionTimestamp != nil {
+		return
+	}
+	text := fmt.Sprintf("Namespace %s, which volume rehearse has created, stays in %s and can be used for another "+
+		"rehearsal. To delete it with everything in it, run", c.Namespace, cluster.Name)
+	c.Advise(text, advice.DeleteNamespace(cluster.Name, c.Namespace))
+}
