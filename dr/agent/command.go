@@ -44,7 +44,8 @@ func Command(version string) *cobra.Command {
 	f := cmd.Flags()
 	kubeconfig := cmdline.AddKubeconfigFlags(f)
 	f.StringVar(&o.Namespace, "namespace", "rook-ceph", "namespace of the CephCluster")
-	f.StringArrayVar(&o.Pools, "pool", nil, "name of a mirrored pool; repeat the flag for several pools")
+	f.StringArrayVar(&o.Pools, "pool", nil,
+		"name of a mirrored pool; repeat it for several pools (default: those of the agent's CephClient)")
 	f.DurationVar(&o.period, "period", 30*time.Second, "time between two rounds, up to 2m")
 	f.IntVar(&o.MaxFirstCopies, "max-first-copies", 3, "number of first copies that may be under way at the same time")
 	f.DurationVar(&o.VerifyInterval, "verify-interval", 7*24*time.Hour, "time after which a copy is verified again")
@@ -85,8 +86,8 @@ func Command(version string) *cobra.Command {
 func (o *options) complete() error {
 	rate, err := resource.ParseQuantity(o.verifyRate)
 	switch {
-	case len(o.Pools) == 0 || slices.Contains(o.Pools, ""):
-		return errors.New("name the mirrored pools with --pool")
+	case slices.Contains(o.Pools, ""):
+		return errors.New("--pool is empty: name a mirrored pool, or leave the flag out")
 	case err != nil || rate.CmpInt64(1<<20) < 0:
 		return fmt.Errorf("--verify-rate is %q, but it must be at least 1Mi bytes per second", o.verifyRate)
 	case o.period < time.Second || o.period > maxPeriod:

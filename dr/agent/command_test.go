@@ -10,7 +10,7 @@ import (
 
 func TestWrongFlagIsNamed(t *testing.T) {
 	for flags, want := range map[string]string{
-		"--namespace=rook-ceph":           "with --pool",
+		"--pool=":                         "--pool is empty",
 		"--pool=a --verify-rate=20m":      "--verify-rate",
 		"--pool=a --period=10m":           "--period",
 		"--pool=a --max-first-copies=0":   "--max-first-copies",

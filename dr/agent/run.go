@@ -35,6 +35,28 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 	}
 	defer func() { _ = server.Close() }()
 
+	work := func(ctx context.Context, pools []string, isCurrent func(context.Context) bool) {
+		withPools := *o
+		withPools.Pools = pools
+		withPools.work(ctx, objects, log, metrics, configs, isCurrent)
+	}
+	if len(o.Pools) > 0 {
+		work(ctx, o.Pools, func(context.Context) bool { return true })
+		return nil
+	}
+	follower := &poolFollower{client: objects, namespace: o.Namespace, log: log, metrics: metrics, work: work}
+	follower.run(ctx, o.period)
+	return nil
+}
+
+// work looks after the pools until the context ends, or until isCurrent returns false before a round. configs is the
+// directory for Ceph's configuration.
+func (o *options) work(
+	ctx context.Context, objects client.Client, log *slog.Logger, metrics *collector, configs string,
+	isCurrent func(context.Context) bool,
+) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	local := newLocalConnection(filepath.Join(configs, "local"))
 	peer := newPeerConnection(filepath.Join(configs, "peer"))
 	defer local.close()
@@ -74,6 +96,10 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 		}, time.Second)
 	})
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		if !isCurrent(ctx) {
+			stop()
+			return
+		}
 		local.configure(readAccess(filepath.Join(o.keysDir, "local")))
 		given, err := readAccess(filepath.Join(o.keysDir, "peer"))
 		if errors.Is(err, os.ErrNotExist) {
@@ -95,7 +121,6 @@ func (o *options) run(ctx context.Context, objects client.Client, log *slog.Logg
 			log.Warn("a part of the round has failed", "error", err)
 		}
 	}, o.period)
-	return nil
 }
 
 var errNoPeerKey = errors.New("the volume agent has no key for the other cluster. Install the agent in both " +
