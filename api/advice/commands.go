@@ -37,6 +37,7 @@ var (
 	DeleteManaged   = define(inCluster, "kubectl -n %s delete %s -l rook-clusterset.io/managed=true")
 	DeleteWebhooks  = define(inCluster, "kubectl delete mutatingwebhookconfiguration rook-clusterset")
 
+	DeleteAgentUser   = define(inCluster, "kubectl -n %s delete cephclient rook-clusterset-agent")
 	DeleteAgentReader = define(inCluster, "kubectl -n %s delete cephclient rook-clusterset-agent-reader")
 	DeleteAgentSecret = define(inCluster, "kubectl -n %s delete secret rook-clusterset-agent-peer")
 

@@ -16,6 +16,9 @@ const (
 const (
 	// AgentName is the name of the agent's Deployment, ServiceAccount, Service, CephClient and StandbyClaims.
 	AgentName = "rook-clusterset-agent"
+	// AgentPoolFlag in the agent's Deployment means that the user lists the pools, and provides the agent's CephClient.
+	// Without it, that CephClient belongs to the connect command.
+	AgentPoolFlag = "--pool"
 	// GuardPolicyName is the name of the ValidatingAdmissionPolicy that reads StandbyClaims, and of its binding.
 	GuardPolicyName = "rook-clusterset-standby-claims"
 	// AgentReaderName is the name of the CephClient whose read-only key the other cluster's agent uses. The connect

@@ -74,6 +74,9 @@ const (
 	// agent's pools that are mirrored with the other cluster, separated by commas. It tells disconnect what to revoke,
 	// even after the agent has been uninstalled.
 	AgentPoolsAnnotation = "rook-clusterset.io/peer-pools"
+	// AgentDataPoolsAnnotation on the volume agent's own CephClient has the data pools of each of its pools as JSON, if
+	// connect maintains that CephClient. It tells disconnect which data pools to take away with a pool.
+	AgentDataPoolsAnnotation = "rook-clusterset.io/data-pools"
 
 	// RestartPendingAnnotation is set on the Secret with a peer's token from when the connect command renews the token
 	// until it has restarted the mirror daemon. If the command is interrupted in between, its next run does the

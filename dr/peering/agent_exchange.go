@@ -2,6 +2,7 @@ package peering
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -22,7 +23,8 @@ import (
 // reread their keys, so an exchange never restarts anything. The zero value changes nothing.
 //
 // In each cluster, the exchange creates a CephClient called the reader, for which Rook generates a key. It then copies
-// that key into a Secret in the other cluster, where the agent finds it.
+// that key into a Secret in the other cluster, where the agent finds it. An agent without a list of pools also gets the
+// CephClient for its own cluster, from which it learns its pools.
 type KeyExchange struct {
 	// Agents describes the changes in each of the two clusters. It is empty if no keys are exchanged.
 	Agents []AgentChanges
@@ -39,6 +41,8 @@ type AgentChanges struct {
 	Cluster, Peer string
 	// Changes has a phrase for each write, such as "create Secret x". It is empty if the agent's key is current.
 	Changes []string
+	// Unlisted are the pools that are being connected, but aren't in the list that the user has given the agent.
+	Unlisted []string
 }
 
 func (a AgentChanges) String() string { return "Volume agent in " + a.Cluster }
@@ -50,6 +54,8 @@ type agentSide struct {
 	token IssuedToken
 	other *agentSide
 	peer  agentPeer
+	// user is the CephClient of this cluster's own agent.
+	user *agentUser
 	// readable are the pools that the other agent may read, including the data pools, and reader lets it do so.
 	readable []string
 	reader   *grant
@@ -69,40 +75,57 @@ func noExchange(format string, args ...any) KeyExchange {
 // pools that are about to be connected, which count as mirrored already. The plan is empty if the user isn't allowed to
 // read CephClients.
 func PlanKeyExchange(
-	ctx context.Context, tokens [2]IssuedToken, connecting []string, encryption Encryption,
+	ctx context.Context, tokens [2]IssuedToken, connecting []string, choices Choices,
 ) (KeyExchange, error) {
-	var agents [2]*unstructured.Unstructured
+	var agents [2]*agentUser
 	for i, own := range tokens {
 		var err error
-		agents[i], err = own.Issuer.findRookObject(ctx, rook.CephClientKind, v1alpha1.AgentName)
-		if apierrors.IsForbidden(err) {
+		agents[i], err = own.Issuer.readAgentUser(ctx)
+		switch {
+		case apierrors.IsForbidden(err):
 			return KeyExchange{}, nil
-		}
-		if err != nil {
+		case errors.Is(err, errAgentUnknown):
+			return noExchange("You aren't allowed to read Deployment %s in %s, so a volume agent there doesn't get "+
+				"its pools and keys. If you use the agent, run this command again with that permission.",
+				v1alpha1.AgentName, own.Issuer.Name), nil
+		case err != nil:
 			return KeyExchange{}, err
 		}
 	}
-	if agents[0] == nil && agents[1] == nil {
+	if !agents[0].isInstalled && !agents[1].isInstalled {
 		return KeyExchange{}, nil
 	}
-	if i := slices.Index(agents[:], nil); i >= 0 {
+	if i := slices.IndexFunc(agents[:], func(u *agentUser) bool { return !u.isInstalled }); i >= 0 {
 		return noExchange("The volume agent is installed in %s but not in %s, so no keys are exchanged for it. It "+
 			"needs its counterpart to protect volumes. Install it in %[2]s too, and then run this command again.",
 			tokens[1-i].Issuer.Name, tokens[i].Issuer.Name), nil
 	}
+	return planExchangeBetween(ctx, agents, tokens, connecting, choices)
+}
+
+// planExchangeBetween is PlanKeyExchange for two clusters that both have an agent.
+func planExchangeBetween(
+	ctx context.Context, agents [2]*agentUser, tokens [2]IssuedToken, connecting []string, choices Choices,
+) (KeyExchange, error) {
 	var sides []*agentSide
 	for i, own := range tokens {
-		shared, err := mirroredPoolsAmong(ctx, tokens, rook.ClientPools(agents[i], "mgr"), connecting)
+		if err := agents[i].planConnection(ctx, connecting, choices.DataPools); err != nil {
+			return KeyExchange{}, err
+		}
+		pools := agents[i].pools
+		shared, err := mirroredPoolsAmong(ctx, tokens, pools.names(), connecting)
 		if err != nil {
 			return KeyExchange{}, err
 		}
 		if len(shared) == 0 {
 			return noExchange("None of the pools of the volume agent in %s is mirrored with %s, so no keys are "+
-				"exchanged for the agents.", own.Issuer.Name, tokens[1-i].Issuer.Name), nil
+				"exchanged for the agents. Add %s to its list of pools, and then run this command again.",
+				own.Issuer.Name, tokens[1-i].Issuer.Name, strings.Join(connecting, ", ")), nil
 		}
 		sides = append(sides, &agentSide{
-			site: own.Issuer, token: own, readable: slices.Concat(shared, dataPoolsOfAgent(agents[i])),
-			peer: agentPeer{fsid: tokens[1-i].Token.field(fsidField), pools: shared},
+			site: own.Issuer, token: own, user: agents[i],
+			readable: slices.Concat(shared, without(pools.dataPools(), shared)),
+			peer:     agentPeer{fsid: tokens[1-i].Token.field(fsidField), pools: shared},
 		})
 	}
 	sides[0].other, sides[1].other = sides[1], sides[0]
@@ -120,15 +143,17 @@ func PlanKeyExchange(
 		if err := side.planChanges(ctx); err != nil {
 			return KeyExchange{}, err
 		}
-		if err := side.planOptions(ctx, encryption); err != nil {
-			if len(side.changes) > 0 || encryption != EncryptByDefault {
+		if err := side.planOptions(ctx, choices.Encryption); err != nil {
+			if len(side.changes) > 0 || choices.Encryption != EncryptByDefault {
 				return KeyExchange{}, err
 			}
 			// Confirming that the keys are current must work without access to the toolbox.
 			exchange.Warning = fmt.Sprintf("It is unknown whether the volume agents have to encrypt: %v", err)
 		}
-		exchange.Agents = append(exchange.Agents,
-			AgentChanges{Cluster: side.site.Name, Peer: side.other.site.Name, Changes: side.changes})
+		exchange.Agents = append(exchange.Agents, AgentChanges{
+			Cluster: side.site.Name, Peer: side.other.site.Name, Changes: side.changes,
+			Unlisted: without(connecting, side.user.pools.names()),
+		})
 	}
 	return exchange, nil
 }
@@ -136,9 +161,7 @@ func PlanKeyExchange(
 // dataPoolsOfAgent returns the data pools in the CephClient of a volume agent. Unlike the pools that the agent manages,
 // they have no cap for the mgr.
 func dataPoolsOfAgent(agent *unstructured.Unstructured) []string {
-	managed := rook.ClientPools(agent, "mgr")
-	return slices.DeleteFunc(rook.ClientPools(agent, "osd"),
-		func(pool string) bool { return slices.Contains(managed, pool) })
+	return without(rook.ClientPools(agent, "osd"), rook.ClientPools(agent, "mgr"))
 }
 
 // mirroredPoolsAmong returns those of the pools that the two clusters mirror in either direction, or are about to.
@@ -205,8 +228,10 @@ func (a *agentSide) readExisting(ctx context.Context) (conflict string, _ error)
 // planChanges describes the writes that Apply is going to make in this cluster.
 func (a *agentSide) planChanges(ctx context.Context) error {
 	addChange := func(format string, args ...any) { a.changes = append(a.changes, fmt.Sprintf(format, args...)) }
-	if change := a.reader.change(); change != "" {
-		addChange("%s", change)
+	for _, change := range []string{a.user.change(), a.reader.change()} {
+		if change != "" {
+			addChange("%s", change)
+		}
 	}
 	secret, peerName := a.secret, a.other.site.Name
 	if secret == nil {
@@ -279,6 +304,12 @@ func (e KeyExchange) Apply(ctx context.Context, wait Wait) error {
 		}
 		if err := side.writeSecret(ctx, key); err != nil {
 			return fmt.Errorf("write Secret %s in %s: %w", v1alpha1.AgentPeerSecretName, side.site.Name, err)
+		}
+	}
+	// The agents get their pools last. They then log in to both clusters again, and the readers have to be ready.
+	for _, side := range e.sides {
+		if err := side.user.write(ctx, wait); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -15,9 +15,14 @@ import (
 )
 
 // Revocation is the plan to take the disconnected pools away from the key that the peer's volume agent has for one
-// cluster. If no pool remains, it deletes that key, as well as the Secret with the local agent's key for the peer.
+// cluster. If no pool remains, it deletes that key, as well as the Secret with the local agent's key for the peer. It
+// also takes the pools away from the local agent, unless the user has listed them.
 type Revocation struct {
 	site Site
+	// user is the plan for the CephClient of the local agent, or nil if that stays as it is.
+	user *agentUser
+	// keepsReadOnlyKeys is true if nothing but that CephClient changes.
+	keepsReadOnlyKeys bool
 	// own has only the objects that connect has created.
 	own keyObjects
 	// hasForeignReader is true if the Ceph user belongs to a CephClient that connect hasn't created.
@@ -45,7 +50,15 @@ func planRevocations(ctx context.Context, removals []*Removal) ([]*Revocation, e
 		if err != nil {
 			return nil, err
 		}
+		user, err := planWithdrawal(ctx, removal.setup.site, removals)
+		if err != nil {
+			return nil, err
+		}
+		if r == nil && user != nil {
+			r = &Revocation{site: removal.setup.site, keepsReadOnlyKeys: true}
+		}
 		if r != nil {
+			r.user = user
 			revocations = append(revocations, r)
 		}
 	}
@@ -78,8 +91,7 @@ func planRevocation(
 		if err != nil {
 			return nil, err
 		}
-		mayHavePeer := len(setup.mirror.Peers)+len(setup.secretNames) > 0 || setup.cephErr != nil
-		if mayHavePeer && !slices.Contains(pools, pool) {
+		if setup.mayHavePeer() && !slices.Contains(pools, pool) {
 			r.remaining.pools = append(r.remaining.pools, pool)
 		} else {
 			r.revokedPools = append(r.revokedPools, pool)
@@ -91,8 +103,21 @@ func planRevocation(
 	return r, nil
 }
 
+// mayHavePeer returns false if the pool is known not to have a peer.
+func (p poolSetup) mayHavePeer() bool {
+	return len(p.mirror.Peers)+len(p.secretNames) > 0 || p.cephErr != nil
+}
+
 // Changes returns a phrase for each change that the revocation would make.
-func (r *Revocation) Changes() (changes []string) {
+func (r *Revocation) Changes() []string {
+	changes := r.readOnlyKeyChanges()
+	if r.user != nil {
+		changes = append(changes, r.user.change())
+	}
+	return changes
+}
+
+func (r *Revocation) readOnlyKeyChanges() (changes []string) {
 	if len(r.remaining.pools) > 0 {
 		return []string{"revoke the peer's read access to " + strings.Join(r.revokedPools, ", ")}
 	}
@@ -105,9 +130,22 @@ func (r *Revocation) Changes() (changes []string) {
 	return changes
 }
 
-// apply makes the changes. The Secret is changed last, so that the run after an interruption still finds what is left
-// to do.
+// apply makes the changes. The local agent's CephClient comes last, because it records which data pools the reader
+// loses.
 func (r *Revocation) apply(ctx context.Context, wait Wait) error {
+	if !r.keepsReadOnlyKeys {
+		if err := r.revokeReadOnlyKeys(ctx, wait); err != nil {
+			return err
+		}
+	}
+	if r.user == nil {
+		return nil
+	}
+	return r.user.write(ctx, wait)
+}
+
+// revokeReadOnlyKeys changes the Secret last, so that the run after an interruption still finds what is left to do.
+func (r *Revocation) revokeReadOnlyKeys(ctx context.Context, wait Wait) error {
 	if len(r.remaining.pools) > 0 {
 		return r.restrictToRemainingPools(ctx, wait)
 	}
@@ -128,8 +166,10 @@ func (r *Revocation) apply(ctx context.Context, wait Wait) error {
 // restrictToRemainingPools removes the revoked pools from the reader's caps, and updates the recorded list of pools.
 func (r *Revocation) restrictToRemainingPools(ctx context.Context, wait Wait) error {
 	if reader := r.own.reader; reader != nil {
-		readable := slices.DeleteFunc(rook.ClientPools(reader, "osd"),
-			func(pool string) bool { return slices.Contains(r.revokedPools, pool) })
+		readable := without(rook.ClientPools(reader, "osd"), r.revokedPools)
+		if r.user != nil {
+			readable = without(readable, r.user.lostPools())
+		}
 		if err := r.site.updateClient(ctx, reader, rbd.ReaderCaps(readable), r.remaining.annotations()); err != nil {
 			return err
 		}

@@ -28,6 +28,8 @@ type agentSite struct {
 	writes int
 	// peersOf has the JSON of the peers of each pool in Ceph.
 	peersOf map[string]string
+	// dataPools is the flag --data-pool of the next exchange.
+	dataPools []string
 }
 
 func newAgentSite(t *testing.T, name string) *agentSite {
@@ -70,7 +72,12 @@ func (s *agentSite) objects() keyObjects {
 
 const readerUser = "client." + v1alpha1.AgentReaderName
 
-func (s *agentSite) reconcile() { s.reconcileClient(s.api, v1alpha1.AgentReaderName) }
+func (s *agentSite) reconcile() {
+	s.reconcileClient(s.api, v1alpha1.AgentReaderName)
+	if user := s.agentClient(); user != nil && v1alpha1.IsManaged(user.GetLabels()) {
+		s.reconcileClient(s.api, v1alpha1.AgentName)
+	}
+}
 
 func (s *agentSite) uninstallAgent() {
 	require.NoError(s.t, s.api.Delete(s.t.Context(), s.Issuer.newRookObject(rook.CephClientKind, v1alpha1.AgentName)))
@@ -89,7 +96,7 @@ func withRook(sites ...*agentSite) Wait {
 
 func (s *agentSite) planKeys(peer *agentSite, pools ...string) KeyExchange {
 	exchange, err := PlanKeyExchange(s.t.Context(), [2]IssuedToken{s.IssuedToken, peer.IssuedToken}, pools,
-		EncryptByDefault)
+		Choices{DataPools: s.dataPools})
 	require.NoError(s.t, err)
 	return exchange
 }

@@ -19,7 +19,8 @@ type Choices struct {
 	From string
 	// OpensWayBack makes an existing mirror two-way.
 	OpensWayBack bool
-	// DataPools are pools that the peer may read, in addition to the data pools of the StorageClasses.
+	// DataPools are pools that the peer may read and the volume agents may use, in addition to the data pools of the
+	// StorageClasses.
 	DataPools []string
 	// GivenUp names the copies that Ceph may delete, as described at Site.CheckLastCopies.
 	GivenUp    []string

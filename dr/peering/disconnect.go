@@ -157,6 +157,12 @@ func (r *Removal) isPeer(name string) bool {
 	return len(r.peerNames) == 0 || slices.Contains(r.peerNames, name)
 }
 
+// leavesNoPeer returns whether the pool has no other peer than the one that is removed.
+func (r *Removal) leavesNoPeer() bool {
+	isOther := func(peer rbd.MirrorPeer) bool { return !r.isPeer(peer.Site) }
+	return len(r.remaining()) == 0 && !slices.ContainsFunc(r.setup.mirror.Peers, isOther)
+}
+
 func (r *Removal) recordsObject() *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		Namespace: r.setup.site.Namespace, Name: v1alpha1.PeerTokensName,

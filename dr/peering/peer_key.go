@@ -44,15 +44,27 @@ func (s poolSide) knownDataPools(ctx context.Context) (pools []string, _ error) 
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, err
 	}
-	if agent != nil && slices.Contains(rook.ClientPools(agent, "mgr"), pool) {
+	// In a CephClient that connect maintains, the data pools can be those of other pools.
+	isListOfUser := agent != nil && !v1alpha1.IsManaged(agent.GetLabels())
+	if isListOfUser && slices.Contains(rook.ClientPools(agent, "mgr"), pool) {
 		pools = append(pools, dataPoolsOfAgent(agent)...)
 	}
+	ofClasses, err := s.site.dataPoolsOfClasses(ctx, pool)
+	if err != nil {
+		return nil, err
+	}
+	return append(pools, ofClasses...), nil
+}
+
+// dataPoolsOfClasses returns the data pools that the site's StorageClasses name for a pool. It returns none if the user
+// isn't allowed to list them.
+func (s Site) dataPoolsOfClasses(ctx context.Context, pool string) (pools []string, _ error) {
 	classes := &storagev1.StorageClassList{}
-	if err := s.site.Client.List(ctx, classes); err != nil && !apierrors.IsForbidden(err) {
-		return nil, fmt.Errorf("list the StorageClasses in %s: %w", s.site.Name, err)
+	if err := s.Client.List(ctx, classes); err != nil && !apierrors.IsForbidden(err) {
+		return nil, fmt.Errorf("list the StorageClasses in %s: %w", s.Name, err)
 	}
 	for _, class := range classes.Items {
-		if class.Parameters["clusterID"] == s.site.Namespace {
+		if class.Parameters["clusterID"] == s.Namespace {
 			pools = append(pools, pvc.DataPoolsOf(class, pool)...)
 		}
 	}

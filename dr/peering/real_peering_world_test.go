@@ -176,7 +176,7 @@ func (p rookPair) connect(choices peering.Choices) {
 	}
 	plan := peering.Plan{Choices: choices}
 	require.NoError(p.t, plan.AddPool(ctx, tokens))
-	keys, err := peering.PlanKeyExchange(ctx, tokens, []string{"pool"}, choices.Encryption)
+	keys, err := peering.PlanKeyExchange(ctx, tokens, []string{"pool"}, choices)
 	require.NoError(p.t, err)
 	require.NoError(p.t, plan.IssueKeys(ctx, p.wait))
 	require.NoError(p.t, plan.Apply(ctx, p.wait))

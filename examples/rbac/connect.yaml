@@ -9,6 +9,7 @@ rules:
   # --dry-run needs only these.
   - {apiGroups: [ceph.rook.io], resources: [cephclusters, cephblockpools, cephclients], verbs: [get]}
   - {apiGroups: [""], resources: [secrets, configmaps], verbs: [get]}
+  - {apiGroups: [apps], resources: [deployments], resourceNames: [rook-clusterset-agent], verbs: [get]}
   - {apiGroups: [""], resources: [pods, events], verbs: [list]}
   - {apiGroups: [ceph.rook.io], resources: [cephblockpoolradosnamespaces, cephrbdmirrors], verbs: [list]}
   - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}   # the toolbox, and the mons of rbd-mirror

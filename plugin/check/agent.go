@@ -94,6 +94,10 @@ func checkAgents(ctx context.Context, e *Env) (report Report) {
 		pods, err := cluster.AgentPods(ctx, e.Client, agent)
 		add(agentPodOutcome(namespace, pods), err)
 		user, err := e.findRookObject(ctx, rook.CephClientKind, namespace, v1alpha1.AgentName)
+		if err == nil && isIdle(agent, user) {
+			add(e.idleAgentOutcome(ctx, namespace))
+			continue
+		}
 		add(agentUserOutcome(namespace, user), err)
 		keys, err := e.readAgentKeys(ctx, namespace)
 		add(keys.outcome(namespace), err)
@@ -114,6 +118,46 @@ func checkAgents(ctx context.Context, e *Env) (report Report) {
 	return report
 }
 
+// isIdle returns whether an agent waits for connect to give it pools. user is its CephClient, or nil.
+func isIdle(agent *appsv1.Deployment, user *unstructured.Unstructured) bool {
+	return user == nil && !kube.HasFlag(agent.Spec.Template.Spec, v1alpha1.AgentPoolFlag)
+}
+
+// idleAgentOutcome warns if an idle agent has work waiting. It leaves out what the user may not read.
+func (e *Env) idleAgentOutcome(ctx context.Context, namespace string) (outcome.Outcome, error) {
+	request, err := e.protectionRequest(ctx)
+	if err != nil && !apierrors.IsForbidden(err) {
+		return outcome.Outcome{}, err
+	}
+	if request != "" {
+		return outcome.Warn(runConnect, "%s has the label %s=true, but the agent in namespace %s has no pools yet",
+			request, v1alpha1.ProtectLabel, namespace), nil
+	}
+	pools := &unstructured.UnstructuredList{}
+	pools.SetGroupVersionKind(schema.GroupVersionKind{
+		Group: rook.CephGroup, Version: rook.CephAPIVersion, Kind: "CephBlockPoolList",
+	})
+	err = e.Client.List(ctx, pools, client.InNamespace(namespace))
+	if err != nil && !apierrors.IsForbidden(err) && !meta.IsNoMatchError(err) {
+		return outcome.Outcome{}, kube.Failed(err, "list the CephBlockPools in namespace %s", namespace)
+	}
+	for i := range pools.Items {
+		if pool := &pools.Items[i]; hasPeer(pool) {
+			return outcome.Warn(runConnect, "CephBlockPool %s/%s has a mirroring peer, but the agent has no pools yet",
+				namespace, pool.GetName()), nil
+		}
+	}
+	return outcome.Pass("the agent in namespace %s idles until you connect a pool", namespace), nil
+}
+
+// hasPeer returns whether a CephBlockPool is connected to another cluster.
+func hasPeer(pool *unstructured.Unstructured) bool {
+	tokens, _, _ := unstructured.NestedStringSlice(pool.Object, "spec", "mirroring", "peers", "secretNames")
+	// The sender of a one-way mirror has a peer, but no token.
+	peers, _, _ := unstructured.NestedSlice(pool.Object, "status", "mirroringInfo", "peers")
+	return len(tokens)+len(peers) > 0
+}
+
 // unservedRequest names a Namespace or PVC that asks for protection in a cluster without any agent, or returns "".
 func (e *Env) unservedRequest(ctx context.Context) (string, error) {
 	if e.Namespace != "" {
@@ -125,6 +169,11 @@ func (e *Env) unservedRequest(ctx context.Context) (string, error) {
 			return "", nil
 		}
 	}
+	return e.protectionRequest(ctx)
+}
+
+// protectionRequest names a Namespace or PVC that asks for protection, or returns "".
+func (e *Env) protectionRequest(ctx context.Context) (string, error) {
 	asks := client.MatchingLabels{v1alpha1.ProtectLabel: "true"}
 	namespaces := &corev1.NamespaceList{}
 	if err := e.Client.List(ctx, namespaces, asks); err != nil {
@@ -234,13 +283,10 @@ func agentPoolOutcome(namespace, name string, pool *unstructured.Unstructured, k
 			"the agent's pool %s isn't a CephBlockPool in namespace %s", name, namespace)
 	}
 	isEnabled, _, _ := unstructured.NestedBool(pool.Object, "spec", "mirroring", "enabled")
-	tokens, _, _ := unstructured.NestedStringSlice(pool.Object, "spec", "mirroring", "peers", "secretNames")
-	// The sender of a one-way mirror has a peer, but no token.
-	peers, _, _ := unstructured.NestedSlice(pool.Object, "status", "mirroringInfo", "peers")
 	switch {
 	case !isEnabled:
 		return outcome.Fail(runConnect, "mirroring isn't enabled for CephBlockPool %s/%s", namespace, name)
-	case len(tokens)+len(peers) == 0:
+	case !hasPeer(pool):
 		return outcome.Fail(runConnect, "CephBlockPool %s/%s has no mirroring peer", namespace, name)
 	case keys.reader != nil && !slices.Contains(rook.ClientPools(keys.reader, "osd"), name):
 		return outcome.Fail(runConnect, "the other cluster's agent isn't allowed to read CephBlockPool %s/%s",
@@ -260,8 +306,16 @@ func dataPoolOutcome(namespace, name string, pool *unstructured.Unstructured) ou
 
 // agentRemains returns what check --uninstall reports about the volume agent in a namespace. It leaves out what the
 // user may not read.
-func agentRemains(ctx context.Context, e *Env, namespace string) (report Report) {
+func agentRemains(ctx context.Context, e *Env, namespace string, isUninstalled bool) (report Report) {
 	agents, err := e.agents(ctx, namespace)
+	var user *unstructured.Unstructured
+	if err == nil {
+		user, err = e.findRookObject(ctx, rook.CephClientKind, namespace, v1alpha1.AgentName)
+	}
+	if err == nil && len(agents) > 0 && isIdle(agents[0], user) && !isUninstalled {
+		// Nothing depends on an idle agent, which usually goes with the rest of the installation.
+		return nil
+	}
 	var keys agentKeys
 	if err == nil && len(agents) == 0 {
 		keys, err = e.readAgentKeys(ctx, namespace)
@@ -274,6 +328,12 @@ func agentRemains(ctx context.Context, e *Env, namespace string) (report Report)
 			"Remove the agent first, unless you want to keep it ("+UninstallPage+"#uninstall-the-volume-agent). "+
 				"Mirroring continues without it, but new PVCs aren't protected and no copy is verified.",
 			"the volume agent is still installed in namespace %s", namespace))}
+	}
+	if user != nil && v1alpha1.IsManaged(user.GetLabels()) {
+		report = append(report, uninstallResult("agent-keys", outcome.Warn(
+			advice.DeleteAgentUser(namespace).After("Revoke that key"),
+			"the volume agent in namespace %s is gone, but its key can still write to %s", namespace,
+			strings.Join(rook.ClientPools(user, "osd"), ", "))))
 	}
 	if keys.reader != nil && v1alpha1.IsManaged(keys.reader.GetLabels()) {
 		report = append(report, uninstallResult("agent-keys", outcome.Warn(

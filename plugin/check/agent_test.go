@@ -80,6 +80,13 @@ func withAgent(t *testing.T, changes map[string]string, forbidden string) cluste
 	}), "")
 }
 
+// idle returns the changes that make workingAgent an agent before connect, followed by further changes.
+func idle(further map[string]string) map[string]string {
+	changes := map[string]string{"user": "", "reader": "", "secret": "", "pool": ""}
+	maps.Copy(changes, further)
+	return changes
+}
+
 func problemsOf(report Report) Report {
 	return slices.DeleteFunc(report, func(r Result) bool { return r.Verdict == outcome.OK })
 }
@@ -94,6 +101,21 @@ func TestCheckFindsTheProblemsOfAnAgent(t *testing.T) {
 		"a working agent":                 {},
 		"a user who may not read Secrets": {forbidden: v1alpha1.AgentPeerSecretName},
 		"no agent":                        {changes: map[string]string{"deployment": ""}},
+		"an idle agent":                   {changes: idle(nil)},
+		"an idle agent and a connected pool": {
+			changes: idle(map[string]string{"pool": workingAgent["pool"]}),
+			found:   "rook-ceph/data has a mirroring peer, but the agent has no pools", remedy: "connect command",
+		},
+		"an idle agent and a labelled namespace": {
+			changes: idle(map[string]string{"asks": `{apiVersion: v1, kind: Namespace, ` + asks}),
+			found:   "namespace shop has the label", remedy: "connect command",
+		},
+		"a list of pools without its CephClient": {
+			changes: map[string]string{"user": "", "deployment": `{apiVersion: apps/v1, kind: Deployment,
+  metadata: {name: rook-clusterset-agent},
+  spec: {selector: {matchLabels: {is: agent}}, template: {spec: {containers: [{args: [--pool=data]}]}}}}`},
+			found: "the agent has no key", remedy: "Helm release again",
+		},
 		"no pod": {
 			changes: map[string]string{"pod": `{apiVersion: v1, kind: Pod, metadata: {name: unrelated}}`},
 			found:   "has no pod", remedy: "describe deployment/rook-clusterset-agent",
@@ -174,6 +196,11 @@ func TestCheckUninstallCoversTheAgent(t *testing.T) {
 		"its keys remain": {map[string]string{"deployment": ""}, []string{
 			"delete cephclient rook-clusterset-agent-reader", "delete secret rook-clusterset-agent-peer",
 		}},
+		"the CephClient of connect remains": {idle(map[string]string{
+			"deployment": "", "user": `{apiVersion: ceph.rook.io/v1, kind: CephClient,
+  metadata: {name: rook-clusterset-agent, labels: {rook-clusterset.io/managed: "true"}}}`,
+		}), []string{"delete cephclient rook-clusterset-agent"}},
+		"an idle agent remains": {idle(nil), []string{"Remove the agent"}},
 		"only a foreign Secret remains": {changes: map[string]string{
 			"deployment": "", "reader": "",
 			"secret": `{apiVersion: v1, kind: Secret, metadata: {name: rook-clusterset-agent-peer}}`,
@@ -188,4 +215,9 @@ func TestCheckUninstallCoversTheAgent(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnIdleAgentDoesNotHoldUpTheUninstallation(t *testing.T) {
+	env := NewEnv(withAgent(t, idle(nil), ""))
+	require.Empty(t, problemsOf(Uninstall(t.Context(), &env, cluster.Installation{})))
 }

@@ -39,7 +39,7 @@ func Uninstall(ctx context.Context, e *Env, o cluster.Installation) Report {
 	}
 	for _, r := range all {
 		report = slices.Concat(report, r.steps(o.IsUninstalled), r.dependents(o.IsUninstalled),
-			agentRemains(ctx, e, r.Namespace))
+			agentRemains(ctx, e, r.Namespace, o.IsUninstalled))
 	}
 	if len(report) > 0 {
 		return report

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -23,7 +24,7 @@ func (o connectOptions) planKeys(cmd *cobra.Command, first, second site) (exchan
 				return output.ErrorAbout(err, issuer.flags)
 			}
 		}
-		exchange, err = peering.PlanKeyExchange(ctx, tokens, o.pools, o.choices.Encryption)
+		exchange, err = peering.PlanKeyExchange(ctx, tokens, o.pools, o.choices)
 		return err
 	})
 	return exchange, err
@@ -37,6 +38,12 @@ func printKeyChanges(
 		output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: exchange.Warning})
 	}
 	for _, agent := range exchange.Agents {
+		if len(agent.Unlisted) > 0 {
+			output.Warn(cmd.ErrOrStderr(), advice.Warning{Text: fmt.Sprintf("The volume agent in %s won't look after "+
+				"the volumes in %s, because you have given it a list of other pools. Extend that list (agent.pools "+
+				"in the Helm chart), and then run this command again.",
+				agent.Cluster, strings.Join(agent.Unlisted, ", "))})
+		}
 		for _, change := range agent.Changes {
 			output.PrintText(cmd.OutOrStdout(), "", fmt.Sprintf("%s: %s %s", agent, willOrWould, change))
 			hasChanges = true

@@ -69,9 +69,10 @@ func Command(version string) *cobra.Command {
 			"that you have set for these options. If " +
 			"connecting would make Ceph delete a copy whose original is missing from the other cluster, the command " +
 			"stops. To accept the loss of such a copy, name it with --give-up.\n" +
-			"If the volume agent is installed in both clusters, the command also gives each agent a read-only key " +
-			"for the other cluster, even for a one-way mirror. Running it again renews these keys, which doesn't " +
-			"restart anything.\n" +
+			"If the volume agent is installed in both clusters, the command also gives each agent the pools, their " +
+			"data pools and a key for them, unless you have given that agent a list of pools. Each agent also gets a " +
+			"read-only key for the other cluster, even for a one-way mirror. Running the command again renews the " +
+			"read-only keys, which doesn't restart anything.\n" +
 			"The exit code is 0 if mirroring works, 1 if a cluster has a problem or --dry-run finds a token or key " +
 			"to renew or a mirror to encrypt, and 2 for any other error.",
 		Example: "  " + output.Program + " connect east west -n rook-ceph --pool replicapool\n" +
@@ -87,7 +88,7 @@ func Command(version string) *cobra.Command {
 	o.addNamespaces(cmd)
 	f.StringSliceVar(&o.pools, "pool", nil, "names of CephBlockPools that exist in both clusters")
 	f.StringSliceVar(&o.choices.DataPools, "data-pool", nil,
-		"let the peer read these data pools too, for images that don't come from a StorageClass")
+		"further data pools for the peer and the volume agents, for images that don't come from a StorageClass")
 	f.StringVar(&o.choices.From, "from", "", "set up a new mirror only from this context to the other one")
 	f.BoolVar(&o.closesWayBack, "close-way-back", false,
 		"revoke the peer's key for the one context that you specify, which then only receives data")

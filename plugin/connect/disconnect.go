@@ -31,7 +31,7 @@ func DisconnectCommand(version string) *cobra.Command {
 			"unprotect first, or set the annotation rook-clusterset.io/recovery-points of their namespace to 0.\n" +
 			"If you use the volume agent, the peer's agent loses its read access to these pools. When you disconnect " +
 			"the last of the agent's pools, the command revokes the peer's key and deletes the local agent's key for " +
-			"the peer.\n" +
+			"the peer. An agent that got its pools from connect loses them too, and idles after the last one.\n" +
 			"Rook's toolbox must be running. If the command is interrupted, you can safely run it again.",
 		Example: "  " + output.Program + " disconnect east west -n rook-ceph --pool replicapool\n" +
 			"  # Disconnect west after east was lost.\n" +
