@@ -24,11 +24,14 @@ const ofCI = "ci"
 // ofPlayground is the name of the blocks that the playground prints. Its test runs them.
 const ofPlayground = "playground"
 
+// ofManifests is the name of the block that a test in the directory manifests runs with Helm.
+const ofManifests = "merge-agent-release"
+
 // runPages is the call by which a test runs the blocks of a name.
 var runPages = regexp.MustCompile(`(?:[Rr]un|[Tt]ry)Pages\("([a-z-]+)"`)
 
 func TestEachCommandIsRunByATestOrMarkedAsNot(t *testing.T) {
-	run := map[string]bool{ofCI: true, ofPlayground: true}
+	run := map[string]bool{ofCI: true, ofPlayground: true, ofManifests: true}
 	require.NoError(t, filepath.WalkDir(filepath.Join(root, "e2e"), func(file string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(file, ".go") {
 			for _, match := range runPages.FindAllStringSubmatch(read(t, file), -1) {

@@ -1,4 +1,4 @@
-# Generated from manifests/chart by `go generate`. Do not edit. The volume agent for the pool replicapool.
+# Generated from manifests/chart by `go generate`. Do not edit. The volume agent for the CephCluster in rook-ceph.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -144,6 +144,11 @@ rules:
   - apiGroups: [rook-clusterset.io]
     resources: [standbyclaims]
     verbs: [get, create, update]
+  # The caps of its CephClient tell it which pools to look after. The object doesn't contain the key.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephclients]
+    resourceNames: [rook-clusterset-agent]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -228,7 +233,6 @@ spec:
           args:
             - agent
             - --namespace=rook-ceph
-            - --pool=replicapool
             - --period=30s
             - --max-first-copies=3
             - --verify-interval=168h
@@ -278,12 +282,13 @@ spec:
           emptyDir: {}
         - name: tmp
           emptyDir: {}
-        # These Secrets aren't optional, so the pod waits until Rook has created the key.
+        # The agent idles until `kubectl rook-clusterset connect` has created its CephClient. The kubelet then adds the key to the running pod.
         - name: local
           projected:
             sources:
               - secret:
                   name: rook-ceph-client-rook-clusterset-agent
+                  optional: true
                   items:
                     - key: userID
                       path: userID
@@ -291,6 +296,7 @@ spec:
                       path: userKey
               - secret:
                   name: rook-ceph-config
+                  optional: true
                   items:
                     - key: mon_host
                       path: mon_host
@@ -299,22 +305,6 @@ spec:
           secret:
             secretName: rook-clusterset-agent-peer
             optional: true
----
-# Rook creates this Ceph user, and stores its key in the Secret rook-ceph-client-rook-clusterset-agent.
-apiVersion: ceph.rook.io/v1
-kind: CephClient
-metadata:
-  name: rook-clusterset-agent
-  namespace: "rook-ceph"
-  labels:
-    app.kubernetes.io/name: rook-clusterset-agent
-    app.kubernetes.io/version: v0.1.0
-spec:
-  caps:
-    mon: profile rbd
-    osd: profile rbd pool=replicapool
-    # The mgr keeps the snapshot schedules.
-    mgr: profile rbd pool=replicapool
 ---
 # RBAC can only allow the agent to write all PVs and PVCs or none. That would include a PV for a directory of a node, for example.
 apiVersion: admissionregistration.k8s.io/v1

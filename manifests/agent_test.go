@@ -1,9 +1,7 @@
 package manifests
 
 import (
-	"bytes"
 	"context"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,22 +19,12 @@ import (
 
 const agentUser = "system:serviceaccount:rook-ceph:" + v1alpha1.AgentName
 
-// agentObjects returns the objects of agent.yaml, except for the CephClient, whose kind the API server doesn't have.
-func agentObjects(t *testing.T) []client.Object {
-	t.Helper()
-	separator := []byte("\n---\n")
-	documents := slices.DeleteFunc(bytes.Split(Agent, separator), func(document []byte) bool {
-		return bytes.Contains(document, []byte("\nkind: CephClient\n"))
-	})
-	return decoded(t, bytes.Join(documents, separator))
-}
-
 // installAgent installs agent.yaml until the end of the test, and waits until its rights and its policy are in effect.
 // It returns a client of an admin, and one with the rights of the agent.
 func installAgent(t *testing.T) (admin, agent client.Client) {
 	t.Helper()
 	config, admin := apiServer(t)
-	for _, object := range agentObjects(t) {
+	for _, object := range decoded(t, Agent) {
 		require.NoError(t, admin.Create(t.Context(), object, client.FieldValidation(metav1.FieldValidationStrict)))
 		t.Cleanup(func() {
 			ctx := context.WithoutCancel(t.Context())
@@ -179,6 +167,7 @@ func TestAgentCannotReachOtherKeysOrDeleteVolumes(t *testing.T) {
 		"run a command":        {Verb: "create", Resource: "pods", Subresource: "exec"},
 		"create a pod":         {Verb: "create", Resource: "pods"},
 		"widen its own key":    {Verb: "patch", Group: "ceph.rook.io", Resource: "cephclients"},
+		"read another user":    {Verb: "get", Group: "ceph.rook.io", Resource: "cephclients", Name: "other"},
 		"label a namespace":    {Verb: "patch", Resource: "namespaces"},
 		"change Rook's config": {Verb: "patch", Resource: "configmaps", Name: "rook-config-override"},
 		"delete a PV":          {Verb: "delete", Resource: "persistentvolumes"},
@@ -194,13 +183,25 @@ func TestAgentCannotReachOtherKeysOrDeleteVolumes(t *testing.T) {
 	}
 }
 
+func TestAgentCanReadItsPools(t *testing.T) {
+	admin, _ := installAgent(t)
+	review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+		User: agentUser, ResourceAttributes: &authorizationv1.ResourceAttributes{
+			Verb: "get", Group: "ceph.rook.io", Resource: "cephclients",
+			Namespace: "rook-ceph", Name: v1alpha1.AgentName,
+		},
+	}}
+	require.NoError(t, admin.Create(t.Context(), review))
+	require.True(t, review.Status.Allowed)
+}
+
 func TestAgentPodMeetsTheRestrictedStandard(t *testing.T) {
 	_, admin := apiServer(t)
 	namespace := newNamespace(t, admin, map[string]string{"pod-security.kubernetes.io/enforce": "restricted"})
 	require.NoError(t,
 		admin.Create(t.Context(), &corev1.ServiceAccount{ObjectMeta: named(namespace, v1alpha1.AgentName, nil)}))
 	pod := &corev1.Pod{ObjectMeta: named(namespace, "agent", nil)}
-	for _, object := range agentObjects(t) {
+	for _, object := range decoded(t, Agent) {
 		if agent, ok := object.(*appsv1.Deployment); ok {
 			pod.Spec = agent.Spec.Template.Spec
 		}

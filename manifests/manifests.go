@@ -9,7 +9,7 @@ import _ "embed"
 //go:embed install.yaml
 var Install []byte
 
-// Agent is the content of agent.yaml: the volume agent for the pool replicapool in the namespace rook-ceph.
+// Agent is the content of agent.yaml: the volume agent for the CephCluster in the namespace rook-ceph.
 //
 //go:embed agent.yaml
 var Agent []byte

@@ -14,7 +14,7 @@ import (
 // reason Invalid, which is the default of a policy. Flux also does so if the message calls something immutable.
 func TestNoRefusalMakesAToolDeleteTheObject(t *testing.T) {
 	ignore, count := admissionregistrationv1.Ignore, 0
-	for _, object := range slices.Concat(installed(t), agentObjects(t), decoded(t, KeepAddresses)) {
+	for _, object := range slices.Concat(installed(t), decoded(t, Agent), decoded(t, KeepAddresses)) {
 		switch policy := object.(type) {
 		case *admissionregistrationv1.ValidatingAdmissionPolicy:
 			for _, validation := range policy.Spec.Validations {

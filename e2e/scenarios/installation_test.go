@@ -89,7 +89,8 @@ func TestInstallation(t *testing.T) {
 		u.label("enabled", nil)
 		u.runReplicasOnceInstalled()
 		u.run(`cp -R manifests/chart old; sed -i -E 's/^(appV|v)ersion.*/\1ersion: 0.0.1/' old/Chart.yaml
-			helm install rook-clusterset ./old --namespace rook-clusterset --create-namespace`)
+			helm install rook-clusterset ./old --namespace rook-clusterset --create-namespace \
+			  --set agent.enabled=false`)
 		u.runPages("helm")
 		u.label("enabled", "true")
 		u.waitForGlobalIPs(3)
@@ -252,6 +253,9 @@ func (u user) runPages(name string) {
 		if !u.servesMutatingPolicies() {
 			block.Script = needsMutatingPolicies.ReplaceAllString(block.Script, "")
 		}
+		// Nothing here would run the pod of the volume agent.
+		const release = "rook-clusterset manifests/chart"
+		block.Script = strings.ReplaceAll(block.Script, release, release+" --set agent.enabled=false")
 		// The time limits in the documentation are too short for a slow machine.
 		u.run(regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`).ReplaceAllString(block.Script, "$1="+waitForCheck))
 	}

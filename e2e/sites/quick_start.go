@@ -27,7 +27,7 @@ patches: [{path: cluster.yaml}]
 // InstallOnRoutedSites is StartRoutedSites, followed by the installation of the quick start.
 func (p *Builder) InstallOnRoutedSites(ctx context.Context, st rig.T) {
 	p.StartRoutedSites(ctx, st)
-	p.Terminal(ctx, st).RunPages("install-routed", LocalImage)
+	p.Terminal(ctx, st).RunPages("install-routed", LocalImage, WithoutAgent)
 }
 
 // StartRoutedSites starts two clusters with the routes of the quick start, cert-manager and Rook's operator.
@@ -99,6 +99,9 @@ func createCephFromPage(t rig.Terminal, spec string, all ...*rig.CephCluster) ri
 
 // LocalImage names the image that the nodes have.
 var LocalImage = rig.Edit{Pattern: `registry\.example/rook-clusterset`, Text: "ghcr.io/rook-clusterset/rook-clusterset"}
+
+// WithoutAgent leaves the volume agent out of a Helm release. A test that needs the agent installs it separately.
+var WithoutAgent = rig.Edit{Pattern: `--create-namespace`, Text: "--create-namespace --set agent.enabled=false"}
 
 // AsRooksExample gives the StorageClass of the quick start the parameters of Rook's example.
 var AsRooksExample = []rig.Edit{

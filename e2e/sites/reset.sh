@@ -15,6 +15,7 @@ force_delete() {
 remove_objects() {
 	local name attachment
 	helm --kube-context "$site" -n rook-ceph uninstall rook-clusterset-agent --ignore-not-found --wait
+	k -n rook-ceph delete cephclient rook-clusterset-agent --ignore-not-found
 	k -n rook-ceph delete service "$service" --ignore-not-found
 	ours namespaces .metadata.name | xargs -r kubectl --context "$site" delete namespace --timeout=10m
 	for name in $(ours persistentvolumes .spec.storageClassName); do

@@ -43,7 +43,7 @@ func (p *Builder) createCeph(ctx context.Context, st rig.T, isEastOld bool) {
 		Apply(ctx, st, p.EastCeph, WithSpec(ctx, st, p.EastCeph, OneNodePatch(ctx, st, p.EastCeph), ordinaryCluster))
 		managed, clusters = managed[1:], clusters[1:]
 	}
-	t.RunPages("install-routed", LocalImage, OnlyIn(clusters...))
+	t.RunPages("install-routed", LocalImage, WithoutAgent, OnlyIn(clusters...))
 	t.RunPages("global-ips", createCephFromPage(t, "{mgr: {count: 1}, "+frequentChecks+"}", managed...))
 	for _, c := range all {
 		WaitForCreation(ctx, st, c)

@@ -48,7 +48,7 @@ func writeManifests(ctx context.Context) error {
 		return err
 	}
 	helm := filepath.Join(directory, "helm")
-	install, err := render(ctx, helm, "--set=createNamespace=true")
+	install, err := render(ctx, helm, "--set=createNamespace=true", "--set=agent.enabled=false")
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func writeManifests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	agent, err := render(ctx, helm, "--set=manager.enabled=false", "--set=agent.pools={replicapool}")
+	agent, err := render(ctx, helm, "--set=manager.enabled=false")
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func writeManifests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	agentMonitoring, err := render(ctx, helm, "--set=monitoring.enabled=true", "--set=agent.pools={replicapool}",
+	agentMonitoring, err := render(ctx, helm, "--set=monitoring.enabled=true",
 		"--show-only=templates/agent-monitoring.yaml")
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func writeManifests(ctx context.Context) error {
 	const requirements = " Install cert-manager and create the namespace rook-ceph first.\n"
 	return errors.Join(
 		write("manifests/install.yaml", header+requirements+install),
-		write("manifests/agent.yaml", header+" The volume agent for the pool replicapool.\n"+agent),
+		write("manifests/agent.yaml", header+" The volume agent for the CephCluster in rook-ceph.\n"+agent),
 		write("manifests/monitoring.yaml", header+needsOperator+monitoring),
 		write("manifests/agent-monitoring.yaml", header+needsOperator+agentMonitoring),
 		write("manifests/keep-addresses.yaml", header+"\n"+policy),

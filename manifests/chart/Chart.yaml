@@ -36,6 +36,11 @@ annotations:
       name: monmoves.rook-clusterset.io
       displayName: Move of a mon
       description: The record of a mon that moves to another address. rook-clusterset creates and deletes it.
+    - kind: StandbyClaims
+      version: v1alpha1
+      name: standbyclaims.rook-clusterset.io
+      displayName: Standby PVCs of a cluster
+      description: The PVCs for which the cluster has a standby copy. The volume agent keeps the list up to date.
   artifacthub.io/crdsExamples: |
     - apiVersion: rook-clusterset.io/v1alpha1
       kind: CephClusterAddresses

@@ -1,5 +1,5 @@
-# With these values, the chart contains the same objects as install.yaml, except for the Namespace. Since Kubernetes 1.36, it also contains
-# those of keep-addresses.yaml: the policies that keep addresses and move a mon.
+# With these values, the chart contains the same objects as install.yaml and agent.yaml, except for the Namespace. Since Kubernetes 1.36, it
+# also contains those of keep-addresses.yaml: the policies that keep addresses and move a mon.
 
 # A parent chart can use this value as the condition of the dependency. With false, the chart contains no objects.
 enabled: true
@@ -12,12 +12,17 @@ manager:
 # The volume agent keeps the PVCs of labelled namespaces mirrored to another cluster. It doesn't need global IPs.
 # See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/protect.md#install-the-volume-agent
 agent:
-  # The mirrored RBD pools, for example [replicapool]. Without a pool, the agent is off.
+  # Set it to false if you only need global IPs, or if the agent is installed separately.
+  enabled: true
+  # By default, `kubectl rook-clusterset connect` gives the agent its pools and its Ceph key. With a list such as [replicapool], the chart
+  # creates the key, and the agent only looks after these pools.
   pools: []
-  # The pools that StorageClasses of these pools name in their dataPool parameter, such as erasure-coded ones.
+  # Only with pools. The pools that their StorageClasses name in the dataPool parameter, such as erasure-coded ones.
   dataPools: []
-  # The namespace of the CephCluster. The agent runs there, because it mounts Secrets that Rook writes.
-  namespace: rook-ceph
+  # The namespace of the CephCluster. The agent runs there, because it mounts Secrets that Rook writes. By default, an agent stays where it
+  # is, and a new one goes to the entry of namespaces that has the CephCluster. If that leaves a choice, or with pools, it goes to rook-ceph.
+  # If rook-ceph isn't among the choices, the chart leaves the agent out until you set this value.
+  namespace: ""
   # The agent uses Ceph's libraries from this image. Set it to spec.cephVersion.image of your CephCluster.
   cephImage: quay.io/ceph/ceph:v20.2.4
   # How often the agent looks at the volumes. The most is 2m, because the alert VolumeAgentMissing expects frequent rounds.
@@ -182,7 +187,8 @@ networkPolicy:
 # operator.
 # See https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md
 monitoring:
-  enabled: false
+  # By default, they are installed if Helm sees these CRDs, which `helm template` doesn't. Set it to true or false to decide yourself.
+  enabled: null
   # With {enabled: true} or {enabled: false}, one of them is installed or omitted, whatever monitoring.enabled says.
   serviceMonitor: {}
   prometheusRule: {}

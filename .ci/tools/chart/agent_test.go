@@ -1,9 +1,10 @@
 package chart
 
 import (
-	"bytes"
+	"fmt"
 	"maps"
 	"os"
+	"strings"
 	"testing"
 
 	monitoringv1 "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
@@ -13,7 +14,8 @@ import (
 
 const (
 	agentDeployment = "Deployment/rook-clusterset-agent"
-	withAgent       = "agent: {pools: [replicapool]}\n"
+	withPools       = "agent: {pools: [replicapool]}\n"
+	withoutAgent    = "agent: {enabled: false}\n"
 	withoutManager  = "manager: {enabled: false}\n"
 )
 
@@ -33,7 +35,7 @@ func (o objects) agentPod(t *testing.T) (pod, initContainer, container map[strin
 
 func TestTheAgentAloneIsItsManifest(t *testing.T) {
 	// The release may be in Rook's namespace, which an uninstallation must not delete.
-	found, err := install(t, chartDir, "rook-ceph", withAgent+withoutManager+"createNamespace: true",
+	found, err := install(t, chartDir, "rook-ceph", withoutManager+"createNamespace: true",
 		"admissionregistration.k8s.io/v1/MutatingAdmissionPolicy")
 	require.NoError(t, err)
 	require.Equal(t, parse(t, manifest(t, "agent.yaml")), found)
@@ -45,27 +47,68 @@ func TestTheAgentAloneIsItsManifest(t *testing.T) {
 
 func TestTheAgentAndTheManagerShareNoObject(t *testing.T) {
 	const monitored = "monitoring: {enabled: true}\n"
-	want, agent := rendered(t, monitored), rendered(t, monitored+withAgent+withoutManager)
+	want, agent := rendered(t, monitored+withoutAgent), rendered(t, monitored+withPools+withoutManager)
 	for key := range agent {
 		require.NotContains(t, want, key, "two releases can't own the same object")
 	}
 	maps.Copy(want, agent)
-	require.Equal(t, want, rendered(t, monitored+withAgent))
+	require.Equal(t, want, rendered(t, monitored+withPools))
 }
 
 func TestADisabledChartHasNoAgent(t *testing.T) {
-	require.Empty(t, rendered(t, withAgent+"enabled: false\nmonitoring: {enabled: true}"))
+	require.Empty(t, rendered(t, withPools+"enabled: false\nmonitoring: {enabled: true}"))
 	require.Empty(t, rendered(t, withoutManager+"enabled: false"))
 }
 
 // `helm upgrade --reuse-values` doesn't add the values that are new in a chart.
 func TestMissingValuesKeepTheManager(t *testing.T) {
-	require.Equal(t, rendered(t, ""), rendered(t, `{manager: null, agent: null}`))
+	require.Equal(t, rendered(t, ""), rendered(t, `{manager: null, agent: {enabled: null}}`))
+	require.Equal(t, rendered(t, withoutAgent), rendered(t, `{manager: null, agent: null}`))
 }
 
-func TestReplacingThePoolInTheManifestIsTheSameAsSettingIt(t *testing.T) {
-	edited := bytes.ReplaceAll(manifest(t, "agent.yaml"), []byte("replicapool"), []byte("mypool"))
-	require.Equal(t, rendered(t, withoutManager+"agent: {pools: [mypool]}"), parse(t, edited))
+func TestAnAgentWithoutPoolsStartsWithoutAKey(t *testing.T) {
+	for values, hasPools := range map[string]bool{"": false, withPools: true} {
+		found := rendered(t, values)
+		pod, _, container := found.agentPod(t)
+		_, hasUser := found["CephClient/rook-clusterset-agent"]
+		require.Equal(t, hasPools, hasUser)
+		require.Equal(t, hasPools, strings.Contains(fmt.Sprint(container["args"]), "--pool"))
+		require.Equal(t, !hasPools, strings.Contains(fmt.Sprint(found["Role/rook-clusterset-agent"]), "cephclients"))
+		local := pod["volumes"].([]any)[2].(map[string]any)["projected"].(map[string]any)["sources"].([]any)
+		for _, source := range local {
+			require.Equal(t, !hasPools, source.(map[string]any)["secret"].(map[string]any)["optional"] == true)
+		}
+	}
+}
+
+func TestTheNamespaceOfTheAgent(t *testing.T) {
+	// `helm upgrade --reuse-values` has these values from a chart in which the agent needed pools.
+	const reused = "agent: {enabled: null, namespace: rook-ceph}"
+	for values, want := range map[string]string{
+		"namespaces: [storage]":                                "storage",
+		"namespaces: [storage, rook-ceph]":                     "rook-ceph",
+		"namespaces: [storage]\n" + withPools:                  "rook-ceph",
+		"namespaces: [storage]\nagent: {namespace: rook-ceph}": "rook-ceph",
+		"namespaces: [storage]\n" + reused:                     "storage",
+		"namespaces: [a, b]\nagent: {namespace: b}":            "b",
+	} {
+		require.Equal(t, want, rendered(t, values).at(t, agentDeployment, "metadata", "namespace"), values)
+	}
+	require.Equal(t, rendered(t, withoutAgent+"namespaces: [a, b]"), rendered(t, "namespaces: [a, b]"))
+}
+
+func TestMonitoringIsInstalledWhereItsKindsAreServed(t *testing.T) {
+	withKinds := func(values string) objects {
+		found, err := install(t, chartDir, namespace, values,
+			"monitoring.coreos.com/v1/PrometheusRule", "monitoring.coreos.com/v1/ServiceMonitor")
+		require.NoError(t, err)
+		return found
+	}
+	require.Equal(t, rendered(t, "monitoring: {enabled: true}"), withKinds(""))
+	require.Equal(t, rendered(t, ""), withKinds("monitoring: {enabled: false}"))
+	require.NotContains(t, rendered(t, ""), "PrometheusRule/rook-clusterset")
+	require.NotContains(t, withKinds("monitoring: {serviceMonitor: {enabled: false}}"),
+		"ServiceMonitor/rook-clusterset")
 }
 
 func TestTheKeyOfTheAgentOnlyOpensItsPools(t *testing.T) {
@@ -85,7 +128,7 @@ func TestValuesBecomeTheFlagsOfTheAgent(t *testing.T) {
 		"--verify-interval=24h", "--verify-rate=1Gi", "--repair=false",
 	}, container["args"])
 
-	_, _, container = rendered(t, withAgent).agentPod(t)
+	_, _, container = rendered(t, withPools).agentPod(t)
 	require.Contains(t, container["args"], "--repair=true", "a restart of rbd-mirror is enough to damage a copy")
 }
 
@@ -121,7 +164,7 @@ agent:
 }
 
 func TestTheMonitoringOfTheAgentIsThatOfTheManifests(t *testing.T) {
-	found := rendered(t, withAgent+"monitoring: {enabled: true, labels: {release: stack}}")
+	found := rendered(t, withPools+"monitoring: {enabled: true, labels: {release: stack}}")
 	monitor, rule := &monitoringv1.ServiceMonitor{}, &monitoringv1.PrometheusRule{}
 	for key, into := range map[string]any{
 		"ServiceMonitor/rook-clusterset-agent": monitor, "PrometheusRule/rook-clusterset-agent": rule,
@@ -143,16 +186,18 @@ func TestTheMonitoringOfTheAgentIsThatOfTheManifests(t *testing.T) {
 }
 
 func TestTheMonitoringOfTheAgentFollowsTheSwitches(t *testing.T) {
-	found := rendered(t, withAgent+"monitoring: {prometheusRule: {enabled: true}}")
+	found := rendered(t, withPools+"monitoring: {prometheusRule: {enabled: true}}")
 	require.Contains(t, found, "PrometheusRule/rook-clusterset-agent")
 	require.NotContains(t, found, "ServiceMonitor/rook-clusterset-agent")
-	require.NotContains(t, rendered(t, "monitoring: {enabled: true}"), "PrometheusRule/rook-clusterset-agent",
-		"without an agent, VolumeAgentMissing would always fire")
+	require.NotContains(t, rendered(t, withoutAgent+"monitoring: {enabled: true}"),
+		"PrometheusRule/rook-clusterset-agent", "without an agent, VolumeAgentMissing would always fire")
 }
 
 func TestABadValueOfTheAgentIsRefused(t *testing.T) {
 	for name, test := range map[string]struct{ values, says string }{
-		"nothing to install":           {withoutManager, "name the mirrored pools in agent.pools"},
+		"nothing to install":           {withoutManager + withoutAgent, "are both false"},
+		"nowhere to install":           {withoutManager + "namespaces: [a, b]", "set agent.namespace"},
+		"data pools without pools":     {`agent: {dataPools: [ec]}`, "pass --data-pool to connect"},
 		"a pool that widens the key":   {`agent: {pools: ["a, allow *"]}`, `at '/agent/pools/0'`},
 		"a pool that isn't in a list":  {`agent: {pools: replicapool}`, `at '/agent/pools'`},
 		"an interval in days":          {`agent: {verify: {interval: 7d}}`, `at '/agent/verify/interval'`},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
@@ -114,7 +115,8 @@ func shipped(t *testing.T) objects {
 func TestByDefaultTheObjectsAreThoseOfTheManifest(t *testing.T) {
 	want := shipped(t)
 	require.Greater(t, len(want), 20)
-	require.Equal(t, want, rendered(t, "createNamespace: true"))
+	require.Equal(t, want, rendered(t, withoutAgent+"createNamespace: true"))
+	maps.Copy(want, parse(t, manifest(t, "agent.yaml")))
 	delete(want, "Namespace/rook-clusterset")
 	require.Equal(t, want, rendered(t, ""), "Helm itself makes the Namespace")
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const withEverything = withAgent + `createNamespace: true
+const withEverything = withPools + `createNamespace: true
 monitoring: {enabled: true}
 keepAddresses: {force: true}
 networkPolicy: {enabled: true, apiServers: [192.0.2.1/32]}

@@ -30,6 +30,11 @@ func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
 	withTwo := notes(map[string]any{"namespaces": []any{"rook-operator", "rook-ceph"}})
 	require.Contains(t, withTwo, "plan -n NAMESPACE")
 
+	require.Contains(t, notes(nil), "It idles until you connect a pool")
+	require.Contains(t, notes(map[string]any{"namespaces": []any{"a", "b"}}), "Set agent.namespace")
+	require.Contains(t, notes(map[string]any{"agent": nil}), "--reset-then-reuse-values")
+	require.NotContains(t, notes(map[string]any{"agent": map[string]any{"enabled": false}}), "agent")
+
 	onlyAgent := notes(map[string]any{
 		"manager": map[string]any{"enabled": false}, "agent": map[string]any{"pools": []any{"replicapool"}},
 	})

@@ -128,7 +128,7 @@ func TestOnTheHostNetworkEachReplicaHasANodeAndItsPorts(t *testing.T) {
 func TestExtraLabelsAreOnEveryObjectAndOnThePodsAndSelectNothing(t *testing.T) {
 	found := rendered(
 		t, `{extraLabels: {team: storage}, createNamespace: true, networkPolicy: {enabled: true, apiServers: `+
-			`[10.0.0.0/28]}}`)
+			`[10.0.0.0/28]}, agent: {enabled: false}}`)
 	require.Len(t, found, len(shipped(t))+1)
 	for key := range found {
 		require.Equal(t, "storage", found.at(t, key, "metadata", "labels", "team"), key)
@@ -233,23 +233,23 @@ func TestServiceMonitorAndRulesHaveTheirOwnSwitches(t *testing.T) {
 		},
 		"prometheusRule": {"PrometheusRule/rook-clusterset"},
 	} {
-		without, alone := rendered(t, `{monitoring: {enabled: true}}`), rendered(t, "")
+		without, alone := rendered(t, withoutAgent+`monitoring: {enabled: true}`), rendered(t, withoutAgent)
 		for _, kind := range kinds {
 			require.Contains(t, without, kind)
 			alone[kind] = without[kind]
 			delete(without, kind)
 		}
-		require.Equal(t, without, rendered(t, `{monitoring: {enabled: true, `+name+`: {enabled: false}}}`))
-		require.Equal(t, alone, rendered(t, `{monitoring: {`+name+`: {enabled: true}}}`))
+		require.Equal(t, without, rendered(t, withoutAgent+`monitoring: {enabled: true, `+name+`: {enabled: false}}`))
+		require.Equal(t, alone, rendered(t, withoutAgent+`monitoring: {`+name+`: {enabled: true}}`))
 	}
 }
 
 func TestPlainManifestsHaveAllMonitoringObjects(t *testing.T) {
-	plain := rendered(t, withAgent)
+	plain := rendered(t, "")
 	for _, name := range []string{"monitoring.yaml", "agent-monitoring.yaml"} {
 		maps.Copy(plain, parse(t, manifest(t, name)))
 	}
-	require.Equal(t, rendered(t, withAgent+"monitoring: {enabled: true}"), plain)
+	require.Equal(t, rendered(t, "monitoring: {enabled: true}"), plain)
 }
 
 func TestNetworkPolicyCoversAllPorts(t *testing.T) {
@@ -331,7 +331,7 @@ func TestABadValueIsRefusedInWordsThatNameIt(t *testing.T) {
 			`networkPolicy.enabled has no effect with hostNetwork`,
 		},
 		"monitoring.enabled that is a string": {
-			`{monitoring: {enabled: "yes"}}`, `at '/monitoring/enabled': got string, want boolean`,
+			`{monitoring: {enabled: "yes"}}`, `at '/monitoring/enabled': got string, want null or boolean`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -80,7 +80,7 @@ func (m *migration) install(ctx context.Context, st rig.T) {
 	t := m.terminal(ctx, st)
 	sites.WaitForIdleRook(ctx, st, m.East)
 	before := sites.DaemonRestarts(ctx, st, m.East)
-	t.RunPages("install-routed", sites.LocalImage)
+	t.RunPages("install-routed", sites.LocalImage, sites.WithoutAgent)
 	probed := t.RunPages("quick-start-routes")
 	st.Notef("%s", probed)
 	require.Equal(st, 2, strings.Count(probed, "daemons from every node (2 tested)"), "each cluster has a guest")

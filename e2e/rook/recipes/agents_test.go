@@ -6,9 +6,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// startAgents installs the agents for the pool of the quick start with shorter rounds, and exchanges their keys.
+// startAgents installs the agents with shorter rounds, and gives them the pool of the quick start and their keys.
 func (p *recipe) startAgents(t rig.Terminal) {
-	t.Run(`sed -i 's/--period=30s/--period=10s/; s/replicapool/mirrored/g' manifests/agent.yaml`)
+	t.Run(`sed -i 's/--period=30s/--period=10s/' manifests/agent.yaml`)
 	t.Run(`sed -i 's|quay.io/ceph/ceph:.*|` + node.CephImage + `|' manifests/agent.yaml`)
 	t.RunPages("install-agent")
 	t.RunPages("connect-agents")

@@ -262,11 +262,8 @@ func (g *gitOpsRecipe) substituteVariables(ctx context.Context, st rig.T) {
 	}
 	require.Contains(st, t.Run("kubectl --context east get mutatingadmissionpolicy/rook-clusterset-move-mon -o "+
 		"jsonpath={.spec}"), "${others:+,}")
-	// Without Ceph, Rook never removes the finalizer of the agent's CephClient.
 	t.Run(g.tool.script("east", "delete kustomization/plain --wait=false"))
-	t.Eventually(`kubectl --context east -n rook-ceph patch cephclient/rook-clusterset-agent --type=merge ` +
-		`-p '{"metadata":{"finalizers":null}}' || true
-		left=$(` + g.tool.script("east", "get kustomizations -o name") + `); test -z "$left"`)
+	t.Eventually(`left=$(` + g.tool.script("east", "get kustomizations -o name") + `); test -z "$left"`)
 }
 
 // monitoringKind takes a kind of the Prometheus operator and its plural. The test reads these objects itself.

@@ -62,7 +62,7 @@ func (p *recipe) replaceEast(ctx context.Context, st rig.T) {
 	t.On(p.RouterOf(p.East)).RunPages("routes-east", rig.Edit{Pattern: "route add", Text: "route replace"})
 	require.NoError(st, p.East.InstallCertManager(ctx))
 	p.InstallRook(ctx, st, p.East)
-	t.RunPages("install-routed", sites.LocalImage, sites.OnlyIn(p.East))
+	t.RunPages("install-routed", sites.LocalImage, sites.WithoutAgent, sites.OnlyIn(p.East))
 	p.EastCeph = sites.NewRookCluster(ctx, st, p.East, 3)
 	sites.CreateFromPage(t, "{}", p.EastCeph)
 	t.RunPages("connect-new-east")

@@ -147,7 +147,7 @@ func (s *clusterset) testRoutes(ctx context.Context, st rig.T) {
 	t := s.Terminal(ctx, st)
 	before := sites.DaemonRestarts(ctx, st, s.EastCeph)
 	sites.AddHelm(t)
-	t.RunPages("install-submariner", sites.LocalImage, sites.OnlyIn(s.East))
+	t.RunPages("install-submariner", sites.LocalImage, sites.WithoutAgent, sites.OnlyIn(s.East))
 	out := t.RunPages("quick-start-routes")
 	st.Notef("%s", out)
 	require.Contains(st, out, "west can reach the 6 daemons in east")

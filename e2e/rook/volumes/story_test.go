@@ -118,7 +118,7 @@ func (s *story) connect(ctx context.Context, st rig.T) {
 	image := t.Run("kubectl --context east -n rook-clusterset get deployment rook-clusterset " +
 		"-o jsonpath={.spec.template.spec.containers[0].image}")
 	repository, tag, _ := strings.CutLast(image, ":")
-	t.RunPages("install-agent-chart", bothPools, rig.Edit{
+	t.RunPages("install-agent-chart", rig.Edit{
 		Pattern: `registry\.example/rook-clusterset`,
 		Text:    fmt.Sprintf("%s --set-string image.tag=%s --set agent.period=10s,agent.repair=false", repository, tag),
 	})
@@ -178,8 +178,7 @@ func (s *story) disconnect(ctx context.Context, st rig.T) {
 	s.admin(ctx, st).RunPages("disconnect", bothPools)
 	for _, c := range s.Both() {
 		users := rig.Need(c.Shell.Run(ctx, nil, "sh", "-c", "ceph auth ls | grep ^client"))(st)
-		require.Contains(st, users, "client.rook-clusterset-agent\n")
-		require.NotContains(st, users, "reader")
+		require.NotContains(st, users, "client.rook-clusterset-agent")
 		require.NotContains(st, c.Kubectl(ctx, st, "get", "secrets", "-o", "name"), "rook-clusterset-agent-peer")
 	}
 }

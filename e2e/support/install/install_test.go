@@ -50,7 +50,8 @@ func TestManifestHasTheObjectsOfTheChart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			helm := exec.CommandContext(t.Context(), filepath.Join(directory, "helm"), "template", "rook-clusterset",
-				"../../../manifests/chart", "--namespace=rook-clusterset", "--set=createNamespace=true", "--values=-")
+				"../../../manifests/chart", "--namespace=rook-clusterset", "--set=createNamespace=true",
+				"--set=agent.enabled=false", "--values=-")
 			helm.Stdin, helm.Stderr = strings.NewReader(toJSON(settings)), t.Output()
 			rendered, err := helm.Output()
 			require.NoError(t, err)

@@ -46,10 +46,21 @@ the value is missing after `helm upgrade --reuse-values` from a chart that didn'
 {{- end }}
 {{- end }}
 
+{{- /*
+Takes the root and a kind of the Prometheus operator. Returns "true" if monitoring.enabled is true, or if it isn't set and the cluster
+serves that kind.
+*/}}
+{{- define "rook-clusterset.monitoring" }}
+{{- $enabled := (first .).Values.monitoring.enabled }}
+{{- $isServed := (first .).Capabilities.APIVersions.Has (print "monitoring.coreos.com/v1/" (last .)) }}
+{{- if kindIs "bool" $enabled | ternary $enabled $isServed }}true{{ end }}
+{{- end }}
+
 {{- /* Returns "true" if a part of the monitoring is enabled: by its own switch, or else by monitoring.enabled. */}}
 {{- define "rook-clusterset.monitoring-part" }}
 {{- $monitoring := (first .).Values.monitoring }}
-{{- if dig (last .) "enabled" $monitoring.enabled $monitoring }}true{{ end }}
+{{- $default := include "rook-clusterset.monitoring" (list (first .) (title (last .))) }}
+{{- if dig (last .) "enabled" $default $monitoring }}true{{ end }}
 {{- end }}
 
 {{- /* Returns "true" if the chart contains that part of the monitoring for the manager. */}}

@@ -1,5 +1,5 @@
 {{- if include "rook-clusterset.agent" . }}
-{{- $namespace := quote .Values.agent.namespace }}
+{{- $namespace := quote (include "rook-clusterset.agent-namespace" .) }}
 {{- if include "rook-clusterset.monitoring-part" (list . "serviceMonitor") }}
 ---
 apiVersion: v1
@@ -72,7 +72,7 @@ metadata:
 spec:
   {{- (.Files.Get "files/agent-prometheus-rule.yaml" | fromYaml).spec | toYaml | nindent 2 }}
 {{- end }}
-{{- if .Values.monitoring.enabled }}
+{{- if include "rook-clusterset.monitoring" (list . "PrometheusRule") }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -30,7 +30,7 @@ spec:
         scope: "*"
   matchConditions:
     - name: service-account
-      expression: request.userInfo.username == 'system:serviceaccount:{{ .Values.agent.namespace }}:rook-clusterset-agent'
+      expression: request.userInfo.username == 'system:serviceaccount:{{ include "rook-clusterset.agent-namespace" . }}:rook-clusterset-agent'
   variables:
     - name: writesPV
       expression: request.kind.kind == 'PersistentVolume'

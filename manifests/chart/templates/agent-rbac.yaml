@@ -1,5 +1,5 @@
 {{- if include "rook-clusterset.agent" . }}
-{{- $namespace := quote .Values.agent.namespace }}
+{{- $namespace := quote (include "rook-clusterset.agent-namespace" .) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -88,6 +88,13 @@ rules:
   - apiGroups: [rook-clusterset.io]
     resources: [standbyclaims]
     verbs: [get, create, update]
+  {{- if not .Values.agent.pools }}
+  # The caps of its CephClient tell it which pools to look after. The object doesn't contain the key.
+  - apiGroups: [ceph.rook.io]
+    resources: [cephclients]
+    resourceNames: [rook-clusterset-agent]
+    verbs: [get]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -53,7 +53,7 @@ spec:
   policyName: rook-clusterset-standby-claims
   paramRef:
     name: rook-clusterset-agent
-    namespace: {{ quote .Values.agent.namespace }}
+    namespace: {{ quote (include "rook-clusterset.agent-namespace" .) }}
     parameterNotFoundAction: Allow
   validationActions: [Deny]
 {{- end }}

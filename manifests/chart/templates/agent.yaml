@@ -2,13 +2,16 @@
 {{- include "rook-clusterset.validate-without-manager" . }}
 {{- end }}
 {{- if include "rook-clusterset.agent" . }}
+{{- include "rook-clusterset.validate-agent" . }}
 {{- $agent := .Values.agent }}
+{{- $namespace := include "rook-clusterset.agent-namespace" . }}
+{{- if $agent.pools }}
 # Rook creates this Ceph user, and stores its key in the Secret rook-ceph-client-rook-clusterset-agent.
 apiVersion: ceph.rook.io/v1
 kind: CephClient
 metadata:
   name: rook-clusterset-agent
-  namespace: {{ quote $agent.namespace }}
+  namespace: {{ quote $namespace }}
   labels:
     {{- include "rook-clusterset.agent-labels" . | nindent 4 }}
 spec:
@@ -18,11 +21,12 @@ spec:
     # The mgr keeps the snapshot schedules.
     mgr: {{ include "rook-clusterset.rbd-caps" $agent.pools }}
 ---
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: rook-clusterset-agent
-  namespace: {{ quote $agent.namespace }}
+  namespace: {{ quote $namespace }}
   labels:
     {{- include "rook-clusterset.agent-labels" . | nindent 4 }}
 spec:
@@ -94,7 +98,7 @@ spec:
           command: [/agent/rook-clusterset]
           args:
             - agent
-            - --namespace={{ $agent.namespace }}
+            - --namespace={{ $namespace }}
             {{- range $agent.pools }}
             - --pool={{ . }}
             {{- end }}
@@ -143,12 +147,19 @@ spec:
           emptyDir: {}
         - name: tmp
           emptyDir: {}
+        {{- if $agent.pools }}
         # These Secrets aren't optional, so the pod waits until Rook has created the key.
+        {{- else }}
+        # The agent idles until `kubectl rook-clusterset connect` has created its CephClient. The kubelet then adds the key to the running pod.
+        {{- end }}
         - name: local
           projected:
             sources:
               - secret:
                   name: rook-ceph-client-rook-clusterset-agent
+                  {{- if not $agent.pools }}
+                  optional: true
+                  {{- end }}
                   items:
                     - key: userID
                       path: userID
@@ -156,6 +167,9 @@ spec:
                       path: userKey
               - secret:
                   name: rook-ceph-config
+                  {{- if not $agent.pools }}
+                  optional: true
+                  {{- end }}
                   items:
                     - key: mon_host
                       path: mon_host

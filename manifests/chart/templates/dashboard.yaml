@@ -1,4 +1,4 @@
-{{- if and (include "rook-clusterset.manager" .) .Values.monitoring.enabled }}
+{{- if and (include "rook-clusterset.manager" .) (include "rook-clusterset.monitoring" (list . "PrometheusRule")) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -42,38 +42,5 @@ spec:
       repository: registry.example/rook-clusterset
     range:
       cidrs: [10.200.0.0/16]
----
-apiVersion: helm.toolkit.fluxcd.io/v2
-kind: HelmRelease
-metadata:
-  name: rook-clusterset-agent
-  namespace: flux-system
-  annotations:
-    # Pruning would uninstall the release without checking whether Ceph still needs it.
-    kustomize.toolkit.fluxcd.io/prune: disabled
-spec:
-  chart:
-    spec:
-      sourceRef:
-        kind: GitRepository
-        name: rook-clusterset
-      chart: ./manifests/chart
-  releaseName: rook-clusterset-agent
-  targetNamespace: rook-ceph
-  interval: 10m
-  driftDetection:
-    mode: enabled
-  install:
-    strategy:
-      name: RetryOnFailure
-  upgrade:
-    strategy:
-      name: RetryOnFailure
-  values:
-    image:
-      repository: registry.example/rook-clusterset
-    manager:
-      enabled: false
     agent:
-      pools: [mirrored]
       cephImage: quay.io/ceph/ceph:v20.2.4 # the image of your CephCluster
