@@ -9,19 +9,22 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 )
 
-// storedNames has what the script of format 2 calls the things that it leaves in Ceph, by the constant that holds each
+// storedNames has what the script calls the things that it leaves in Ceph, by the constant that holds each
 // name today. The model doesn't run the script, so the recordings in dr/records can't notice a change to these.
 //
 // Users have these names in their clusters. A constant may move, but its value must stay readable.
 var storedNames = map[string]string{
-	"ops.clones.KEPT_SNAPSHOT":      "kept",
-	"ops.clones.TEMPORARY_SNAPSHOT": "rook-clusterset-temporary",
-	"ops.failover.SAVED_KEY":        "rook-clusterset.io/saved-snapshot",
-	"ops.peer_keys.EXPOSURE_ENTRY":  "rook-clusterset/exposed-peer-key",
-	"ops.peer_keys.WAY_BACK_KEY":    "rook-clusterset-way-back",
-	"ops.restore.DIFFERENCES_KEY":   "rook-clusterset.io/differing-sets", "rook-clusterset.io/map-options",
+	"ops.clones.KEPT_SNAPSHOT":        "kept",
+	"ops.clones.TEMPORARY_SNAPSHOT":   "rook-clusterset-temporary",
+	"ops.failover.SAVED_KEY":          "rook-clusterset.io/saved-snapshot",
+	"ops.peer_keys.EXPOSURE_ENTRY":    "rook-clusterset/exposed-peer-key",
+	"ops.peer_keys.WAY_BACK_KEY":      "rook-clusterset-way-back",
+	"ops.restore.DIFFERENCES_KEY":     "rook-clusterset.io/differing-sets",
+	"ops.mapping.EDIT_KEY":            "rook-clusterset.io/map-options",
 	"ops.undeletion.TEMPORARY_SUFFIX": "-rook-clusterset-undeleting",
 }
 
@@ -33,6 +36,7 @@ func TestScriptKeepsTheNamesThatItHasStored(t *testing.T) {
 	found := evaluate[map[string]string](t, expression+"}")
 	assert.Equal(t, storedNames, found)
 	assert.Equal(t, KeptSnapshot, found["ops.clones.KEPT_SNAPSHOT"])
+	assert.Equal(t, v1alpha1.MapOptionsMetadataKey, found["ops.mapping.EDIT_KEY"])
 	assert.Equal(t, UndeletingName(""), found["ops.undeletion.TEMPORARY_SUFFIX"])
 }
 

@@ -53,6 +53,8 @@ func TestInstallation(t *testing.T) {
 		u.run("for c in east west; do kubectl config set-context $c --cluster=plane --user=plane; done")
 		u.runReplicasOnceInstalled()
 		u.runPages("install-with-submariner")
+		// Nothing here could run the agent's pod.
+		u.run("kubectl delete -f bin/manifests/agent.yaml")
 		u.label("enabled", "true")
 		u.runPages("create-ceph")
 		u.runPages("global-ips")

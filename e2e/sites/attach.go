@@ -137,7 +137,7 @@ func (p *Pair) Terminal(ctx context.Context, st rig.T, name, pool string) rig.Te
 	t.Renames = []rig.Edit{
 		{Pattern: `\b(shop|blog|dr-demo)\b`, Text: namespace},
 		{Pattern: `dr-rehearsal`, Text: namespace + "-rehearsal"},
-		{Pattern: `\bmirrored\b`, Text: pool},
+		{Pattern: `\b(mirrored|replicapool)\b`, Text: pool},
 		// An emulated guest can take longer than a page allows, if several pods start at once.
 		{Pattern: `--timeout 5m`, Text: "--timeout " + waitLimit.String()},
 	}

@@ -75,17 +75,17 @@ func (p *Builder) ConnectNewClusters(ctx context.Context, st rig.T) {
 // CreateFromPage creates the CephCluster and the pool of the quick start in the clusters. spec has further fields for
 // the CephCluster.
 func CreateFromPage(t rig.Terminal, spec string, all ...*rig.CephCluster) {
-	only := createCephFromPage(t, spec, all...)
+	only := createCephFromPage(t, func(*rig.CephCluster) string { return spec }, all...)
 	t.Run("sed -i 's/failureDomain: host/failureDomain: osd/' examples/quick-start/mirroring/pool.yaml")
 	t.RunPages("create-pool", only)
 }
 
 // createCephFromPage returns the edit that limits a block to the clusters.
-func createCephFromPage(t rig.Terminal, spec string, all ...*rig.CephCluster) rig.Edit {
+func createCephFromPage(t rig.Terminal, specOf func(*rig.CephCluster) string, all ...*rig.CephCluster) rig.Edit {
 	var clusters []*rig.Cluster
 	for _, c := range all {
 		t.Write(c.ID+"/kustomization.yaml", oneNodeKustomization)
-		t.Write(c.ID+"/cluster.yaml", WithSpec(t.Ctx, t.T, c, OneNodePatch(t.Ctx, t.T, c), spec))
+		t.Write(c.ID+"/cluster.yaml", WithSpec(t.Ctx, t.T, c, OneNodePatch(t.Ctx, t.T, c), specOf(c)))
 		clusters = append(clusters, c.Cluster)
 	}
 	// Without this edit, Rook would take every empty disk of the machine.

@@ -44,7 +44,11 @@ func (p *Builder) createCeph(ctx context.Context, st rig.T, isEastOld bool) {
 		managed, clusters = managed[1:], clusters[1:]
 	}
 	t.RunPages("install-routed", LocalImage, WithoutAgent, OnlyIn(clusters...))
-	t.RunPages("global-ips", createCephFromPage(t, "{mgr: {count: 1}, "+frequentChecks+"}", managed...))
+	// West encrypts all connections, so that the kernels of both sites have to map protected volumes with its mode.
+	t.RunPages("global-ips", createCephFromPage(t, func(c *rig.CephCluster) string {
+		return fmt.Sprintf("{mgr: {count: 1}, network: {connections: {encryption: {enabled: %t}}}, %s}",
+			c == p.WestCeph, frequentChecks)
+	}, managed...))
 	for _, c := range all {
 		WaitForCreation(ctx, st, c)
 		SpreadOverThreeHosts(ctx, st, c)

@@ -4,13 +4,16 @@ import rbd
 
 from ops.images import metadata_value
 
+# This is v1alpha1.MapOptionsMetadataKey.
+EDIT_KEY = "rook-clusterset.io/map-options"
+
 
 def is_setting(key: str) -> bool:
     """Returns whether a key of an image's metadata stays with the data, if that moves to another image.
 
     Those are the options of librbd, and our record of how we have changed them. The others describe the image itself.
     """
-    return key.startswith("conf_") or key == "rook-clusterset.io/map-options"
+    return key.startswith("conf_") or key == EDIT_KEY
 
 
 def copy_settings(source: rbd.Image, target: rbd.Image) -> None:

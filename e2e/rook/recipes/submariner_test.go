@@ -125,7 +125,8 @@ func (s *clusterset) awaitTunnel(ctx context.Context, st rig.T) {
 }
 
 func (s *clusterset) install(ctx context.Context, st rig.T) {
-	s.Terminal(ctx, st).RunPages("install-with-submariner", sites.OnlyIn(s.West))
+	s.Terminal(ctx, st).RunPages("install-with-submariner", sites.OnlyIn(s.West),
+		rig.Edit{Pattern: `.*agent\.yaml`})
 }
 
 func (s *clusterset) createCeph(ctx context.Context, st rig.T) {

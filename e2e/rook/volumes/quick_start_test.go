@@ -1,9 +1,8 @@
 package volumes_test
 
 import (
-	"os"
+	"errors"
 	"strings"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -11,151 +10,115 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// example is the pod of the quick start. At each start, it adds a line to /data/log and prints that file. The test
-// writes further files through it.
-type example struct {
-	disk   rig.Disk
-	starts int
-	// files are those that the next start has to find.
-	files string
+// web is a Deployment that has run for a while, on a volume from the StorageClass of Rook's example.
+type web struct {
+	disk rig.Disk
+	// files and sum are those of the volume before the disaster.
+	files, sum string
 }
 
-// add writes a file in the pod.
-func (e *example) add(p place, name string) {
-	p.write("app", "/data/"+name)
-	e.files = p.files("app", "/data")
-}
-
-// startIn starts the pod with the commands of the quick start. It asserts that the volume has seen each earlier start
-// and has all files, and that the node has mapped the image as the StorageClass says.
-func (e *example) startIn(p place) {
-	log := p.t.RunPages("app-in-west", rig.Edit{Pattern: "west", Text: p.ceph.ID})
-	e.starts++
-	require.Equal(p.t.T, e.starts, strings.Count(p.kubectl("logs app"), "\n"), "lines in the file of the pod:\n%s", log)
-	require.Equal(p.t.T, e.files, p.files("app", "/data"))
-	require.Equal(p.t.T, "0", p.run("app", `device=$(awk '$2 == "/data" {print $1}' /proc/mounts)
-		cat /sys/block/${device#/dev/}/queue/write_zeroes_max_bytes`), "with notrim, the kernel writes zeros as data")
-}
-
-// exampleClaim is the file with the PVC of the quick start.
-const exampleClaim = "examples/quick-start/pvc.yaml"
-
-// create starts the pod for the first time. Its volume is smaller than on the page, because the test reads all of it.
-func (e *example) create(s scene) {
-	s.Write(exampleClaim, strings.Replace(s.Read(exampleClaim), "1Gi", "128Mi", 1))
-	s.RunPages("first-app")
-	e.starts, e.disk = 1, s.east.diskOf("data")
-	e.add(s.east, "first")
-}
-
-// byCommands is an example that is protected with commands, and not by the agent.
-type byCommands struct {
-	example
-
-	// taken is the time of the last snapshot before the disaster.
-	taken time.Time
-	// discarded is the checksum of the image that the resync replaces.
-	discarded string
-}
-
-// quickStart runs the blocks of the quick start, the README, docs/use/failover.md and docs/use/disaster.md.
+// quickStart runs the blocks of the quick start, which give the application a label and one restart.
 func quickStart() app {
-	a := &byCommands{}
+	w := &web{}
 	return app{
-		name: "quick-start", pool: sites.NewPool, start: a.protectAndRehearse, everyday: a.moveAndReturn,
-		cutOff:  func(s scene) { s.east.write("app", "/data/lost") },
-		rescued: a.startInWest, healed: a.stopInEast, resynced: a.returnToEast,
+		name: "quick-start", pool: sites.NewPool, start: w.labelAndRestart,
+		everyday: func(s scene) {
+			w.rehearse(s)
+			w.zeroAndTrim(s)
+		},
+		rescued: w.startInWest,
 	}
 }
 
-func (a *byCommands) protectAndRehearse(s scene) {
-	a.create(s)
-	require.NotRegexp(s.T, anyWarning, s.RunPages("first-protect"))
-	s.RunPages("quick-start-rehearse")
-	inEast, inWest := s.east.run("app", "cat /data/log"), s.rehearsal().run("app", "cat /data/log")
-	require.Len(s.T, strings.Split(inEast, "\n"), 1, "the rehearsal doesn't change the original")
-	require.Len(s.T, strings.Split(inWest, "\n"), 2)
-	require.Contains(s.T, inWest, inEast)
-	require.Equal(s.T, a.files, s.rehearsal().files("app", "/data"))
-	s.RunPages("quick-start-end", endsRehearsal)
-	require.NotContains(s.T, s.west.toolbox("rbd snap ls --all "+a.disk.Spec()), "trash")
+// startWeb returns the name of the Deployment's pod, once it is ready.
+func startWeb(p place) string {
+	p.kubectl("scale deployment/web --replicas=1")
+	p.waitFor("deployment/web", ".status.readyReplicas", "1")
+	return p.kubectl("get pod -l app=web -o jsonpath={.items[0].metadata.name}")
 }
 
-func (a *byCommands) moveAndReturn(s scene) {
-	_, err := s.TryPages("planned-failover")
-	require.ErrorContains(s.T, err, "pod app in east uses it")
-	s.RunPages("resize", rig.Edit{Pattern: "2Gi", Text: "256Mi"})
-	s.east.requireSize("data", "256Mi", "app", "/data")
+// mapOptions returns the options with which the kernel has mapped the volume of a pod.
+func mapOptions(p place, pod string) []string {
+	return strings.Fields(p.run(pod, `device=$(awk '$2 == "/data" {print $1}' /proc/mounts)
+		tr ', ' '\n\n' </sys/bus/rbd/devices/${device#/dev/rbd}/config_info | grep -E '^(no|ms_mode)' || true`))
+}
 
-	// This is the state after a node has mapped the image between the last check and the demotion.
-	s.east.toolbox("rbd mirror image demote " + a.disk.Spec())
-	a.add(s.east, "after-demotion")
-	s.east.kubectl("delete pod app")
-	_, err = s.TryPages("planned-failover")
-	require.ErrorContains(s.T, err, "a client in east has written to it after the demotion")
-	s.RunPages("failback")
-	// This also replaces the finding of an agent that has compared the copy while it lacked that write.
-	require.Contains(s.T, s.RunPages("verify"), "data: equal")
+func (w *web) labelAndRestart(s scene) {
+	s.addClass(s.namespace, sites.AsRooksExample...)
+	s.copy("web.yaml", "web.yaml")
+	s.east.kubectl("apply -f web.yaml")
+	pod := startWeb(s.east)
+	w.disk = s.east.diskOf("data")
+	s.east.run(pod, "for file in kept zeroed deleted; do head -c 9000000 /dev/urandom >/data/$file; done; sync")
+	require.NotContains(s.T, mapOptions(s.east, pod), "notrim")
+	require.NotContains(s.T, s.east.toolbox("rbd info "+w.disk.Spec()), "exclusive-lock")
 
-	runTranscript(s)
-	a.startIn(s.west)
-	s.west.requireSize("data", "256Mi", "app", "/data")
-	a.add(s.west, "in-west")
-	s.RunPages("first-failover", rig.Swapped...)
-	a.startIn(s.east)
-	s.T.Notef("a pod has found all files in west, also the one from after the demotion, and again in east")
-	require.NoError(s.T, s.Until(func() error {
-		_, err := s.TryPages("volume-status", rig.Edit{Pattern: " -A"})
+	// The default interval would make the test wait for longer.
+	s.east.kubectl("annotate namespace " + s.namespace + " rook-clusterset.io/snapshot-interval=1m")
+	s.RunPages("quick-start-label")
+	s.west.waitFor("pvc/data", ".status.phase", "Bound")
+	_, err := s.TryPages("quick-start-status")
+	require.Error(s.T, err)
+	s.T.Notef("%v", err)
+	require.Contains(s.T, rig.OneLine(err.Error()), "scale Deployment web to 0")
+
+	s.RunPages("quick-start-restart")
+	pod = startWeb(s.east)
+	s.T.Notef("east has mapped the volume with %s", mapOptions(s.east, pod))
+	require.Subset(s.T, mapOptions(s.east, pod), []string{"notrim", "noshare"})
+	var status string
+	require.NoError(s.T, s.Until(func() (err error) {
+		status, err = s.TryPages("quick-start-status")
 		return err
 	}))
-
-	// From here on, only the test takes snapshots, so that it knows their data.
-	s.west.kubectl("apply -f examples/quick-start/app.yaml")
-	s.volume("protect east west data --interval 1d")
-	a.add(s.east, "newest")
-	s.RunPages("protect")
-	a.taken = s.east.newestSnapshot(a.disk).time(s.T)
-	s.west.waitForText("events --for=pod/app", "Read-only file system")
-	require.Equal(s.T, "Pending", s.west.kubectl("get pod app -o jsonpath={.status.phase}"))
-	// For some seconds after each transfer, west only knows an upper bound for the time of its data.
-	s.Eventually("kubectl rook-clusterset volume failover gone west data --force --dry-run | " +
-		"grep 'data: west has the data as of [0-9]'")
+	s.T.Notef("%s", status)
+	require.Regexp(s.T, `data +east +west .* protected`, status)
+	w.files = s.east.files(pod, "/data")
 }
 
-// runTranscript runs the commands that the README shows, which end with a failover to west.
-func runTranscript(s scene) {
-	s.west.kubectl("create namespace " + s.rehearsal().namespace)
-	for line := range strings.Lines(string(rig.Need(os.ReadFile(rig.ModuleRoot() + "/README.md"))(s.T))) {
-		if command, isCommand := strings.CutPrefix(line, "$ "); isCommand {
-			s.T.Notef("%s%s", line, s.Run(s.Renamed(command)))
-		}
-	}
+func (w *web) rehearse(s scene) {
+	s.T.Notef("%s", s.RunPages("quick-start-clones"))
+	rehearsal := s.rehearsal()
+	require.Equal(s.T, "networkpolicy.networking.k8s.io/no-egress\n", rehearsal.kubectl("get networkpolicies -o name"))
+	s.Run("sed '1,/---/d; s/, namespace: [^}]*//' web.yaml | " + rehearsal.script("apply -f -"))
+	require.Equal(s.T, w.files, rehearsal.files(startWeb(rehearsal), "/data"))
 	s.RunPages("quick-start-end", endsRehearsal)
 }
 
-func (a *byCommands) startInWest(s scene, output string) {
-	require.Contains(s.T, output, s.namespace+"/data: west has the data as of "+a.taken.Format(time.RFC3339))
-	a.startIn(s.west)
-	s.T.Notef("the pod that waited in west has exactly the files of the time shown")
-	a.add(s.west, "after-disaster")
-}
-
-// stopInEast also shows that a resync refuses to discard data that it can't keep in the trash.
-func (a *byCommands) stopInEast(s scene) {
-	s.east.kubectl("delete pod app")
+// zeroAndTrim does what would damage the copy without our settings. The application stops afterwards, so that the test
+// knows all bytes of its volume.
+func (w *web) zeroAndTrim(s scene) {
+	pod := startWeb(s.east)
+	s.T.Notef("%s", s.east.run(pod, `dd if=/dev/zero of=/data/zeroed bs=1M count=8 conv=notrunc,fsync
+		rm /data/deleted; sync; fstrim -v /data 2>&1 || true`))
+	require.Equal(s.T, "0\n0", s.east.run(pod, `device=$(awk '$2 == "/data" {print $1}' /proc/mounts)
+		cd /sys/block/${device#/dev/}/queue; cat write_zeroes_max_bytes discard_max_bytes`),
+		"the kernel writes zeros as data, and deallocates nothing")
+	w.files = s.east.files(pod, "/data")
+	s.east.kubectl("scale deployment/web --replicas=0")
 	s.east.waitForDetach()
-	a.discarded = s.east.sum(a.disk)
-	inEast := rig.Edit{Pattern: "west", Text: "east"}
-	s.RunPages("delete-delay", inEast, rig.Edit{Pattern: "259200", Text: "0"})
-	_, err := s.TryPages("repair-east", rig.Edit{Pattern: "-A", Text: "data --yes"})
-	s.RunPages("delete-delay", inEast)
-	require.ErrorContains(s.T, err, "--permanently")
+	w.sum = s.east.sum(w.disk)
+	// The second snapshot is the first that must have begun after the stop.
+	for range 2 {
+		before := s.west.newestSnapshot(w.disk)
+		require.NoError(s.T, s.Until(func() error {
+			if now := s.west.newestSnapshot(w.disk); now.Timestamp == before.Timestamp || !now.Namespace.Complete {
+				return errors.New("west hasn't received another snapshot")
+			}
+			return nil
+		}))
+	}
 }
 
-func (a *byCommands) returnToEast(s scene) {
-	require.Equal(s.T, a.discarded, s.east.ceph.RecoverFromTrash(s.Terminal, a.disk))
-	s.west.kubectl("delete pod app")
-	s.RunPages("return-to-east", rig.Edit{Pattern: "-A", Text: "--all --yes"})
-	s.requireSameData("data")
-	a.startIn(s.east)
+func (w *web) startInWest(s scene, _ string) {
+	require.Equal(s.T, w.sum, s.west.sum(w.disk))
+	s.west.kubectl("apply -f web.yaml")
+	pod := startWeb(s.west)
+	require.Equal(s.T, w.files, s.west.files(pod, "/data"))
+	options := mapOptions(s.west, pod)
+	s.T.Notef("west has exactly the bytes of east, and has mapped the volume with %s", options)
+	require.Subset(s.T, options, []string{"notrim", "noshare"})
+	if mode := s.west.toolbox("ceph config get client rbd_default_map_options"); strings.Contains(mode, "secure") {
+		require.Contains(s.T, options, "ms_mode=secure")
+	}
 }

@@ -1,4 +1,4 @@
-// Package volumes_test tells one story about all volume features, on two running sites. Six applications go through it
+// Package volumes_test tells one story about all volume features, on two running sites. Seven applications go through it
 // side by side, each in a namespace of its own, and all of them suffer the same disaster.
 package volumes_test
 
@@ -55,7 +55,7 @@ type story struct {
 
 func TestVolumes(t *testing.T) {
 	s := &story{Pair: sites.Attach(t, "make e2e-story")}
-	s.apps = selectApps(t, quickStart(), helmRelease(), converted(), statefulSet(), orders(), ledger())
+	s.apps = selectApps(t, quickStart(), exampleApp(), helmRelease(), repaired(), statefulSet(), orders(), ledger())
 	s.Run(t,
 		rig.NewStep("connect", "a new and an existing pool are mirrored, and each site has an agent", s.connect),
 		rig.NewStep("start", "the applications run in east, and their volumes are protected",
@@ -112,7 +112,6 @@ func (s *story) connect(ctx context.Context, st rig.T) {
 	t.RunPages("create-pool")
 	sites.CreateUnmirroredPool(existing)
 	existing.RunPages("mirror-existing-pool")
-	st.Notef("%s", t.RunPages("connect"))
 
 	// The agents have the image of the manager. They don't repair yet, so that a damaged copy stays so.
 	image := t.Run("kubectl --context east -n rook-clusterset get deployment rook-clusterset " +
@@ -122,7 +121,8 @@ func (s *story) connect(ctx context.Context, st rig.T) {
 		Pattern: `registry\.example/rook-clusterset`,
 		Text:    fmt.Sprintf("%s --set-string image.tag=%s --set agent.period=10s,agent.repair=false", repository, tag),
 	})
-	st.Notef("%s", t.RunPages("connect-agents", bothPools))
+	st.Notef("%s", t.RunPages("quick-start-connect"))
+	st.Notef("%s", existing.RunPages("connect-agents"))
 	for _, c := range s.Both() {
 		prometheus.ExposeAgent(t, c.ID)
 		t.Run("kubectl rook-clusterset check --context " + c.ID + " -n rook-ceph | grep 'ok.*volume-agent'")

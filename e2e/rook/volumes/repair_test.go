@@ -1,24 +1,19 @@
 package volumes_test
 
 import (
-	"strings"
-
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/e2e/sites"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// convertedClass starts with the parameters of Rook's example.
-const convertedClass = sites.Prefix + "converted"
-
-// converted runs the blocks that convert, verify, repair and rebind a volume. It has moved to west before the disaster.
-func converted() app {
+// repaired runs the blocks that verify, repair and rebind a volume. It has moved to west before the disaster.
+func repaired() app {
 	e := &example{}
 	return app{
-		name: "converted", pool: sites.NewPool,
+		name: "repaired", pool: sites.NewPool,
 		start: func(s scene) {
-			e.convert(s)
+			e.create(s)
 			e.repairCopy(s)
 		},
 		everyday: func(s scene) {
@@ -28,39 +23,9 @@ func converted() app {
 	}
 }
 
-func (e *example) convert(s scene) {
-	s.Write(exampleClaim, strings.Replace(s.Read(exampleClaim), s.pool, convertedClass, 1))
-	s.addClass(convertedClass, sites.AsRooksExample...)
-	e.create(s)
-	// Only the test takes snapshots.
-	out := rig.OneLine(s.volume("protect east west data --interval 1d"))
-	for _, setting := range []string{"option notrim", "option noshare", "feature exclusive-lock"} {
-		require.Contains(s.T, out, setting)
-	}
-
-	s.addClass(convertedClass)
-	s.east.kubectl("delete pod app")
-	s.east.waitForDetach()
-	s.RunPages("convert-look-up")
-	s.RunPages("convert-save")
-	// This is an interruption at the worst moment, when neither cluster has the PV.
-	s.RunPages("convert-replace", rig.Edit{Pattern: `kubectl --context \$c (create|wait) .*`, Text: "true"})
-	require.Empty(s.T, s.Run(`for c in east west; do kubectl --context $c get pv "$pv" --ignore-not-found; done`))
-	s.RunPages("convert-look-up")
-	for range 2 {
-		s.RunPages("convert-replace")
-		s.RunPages("convert-lock")
-	}
-	require.NotRegexp(s.T, anyWarning, s.RunPages("convert-protect"))
-	for _, p := range []place{s.east, s.west} {
-		require.Contains(s.T, p.toolbox("rbd info "+e.disk.Spec()), "exclusive-lock", p.ceph.ID)
-	}
-	e.startIn(s.east)
-	s.T.Notef("the pod has found its files after the conversion")
-}
-
 func (e *example) repairCopy(s scene) {
-	s.RunPages("convert-protect")
+	// Only the test takes snapshots.
+	s.volume("protect east west data --interval 1d")
 	// This overwrites the superblock, without which the pod can't start in west.
 	s.west.damage(e.disk, 0, 1024, 1024)
 	_, err := s.TryPages("verify")
