@@ -44,18 +44,14 @@ func TestDisasterDemo(t *testing.T) {
 	// The commands also have to end if a Ceph daemon dies.
 	context.AfterFunc(d.T.Context(), stop)
 
-	say("1. An application in east writes to the PVC shop/data, and you protect that PVC.")
+	say("1. An application in east writes to the PVC shop/data, and you protect that PVC.",
+		"This demo has no volume agents, so the command warns that nothing verifies the copy, and you do that yourself.")
 	d.run(ctx, `site write east "`+monday+`"`)
 	d.run(ctx, "kubectl rook-clusterset volume protect east west data --interval 1d")
 	d.requireText(ctx, "west", monday)
 	d.run(ctx, "kubectl rook-clusterset volume verify east west data")
-	const status = "kubectl rook-clusterset volume status east west data"
 	// It takes rbd-mirror up to 30 seconds to report on a new copy.
-	d.Await("the volume is protected",
-		func() bool {
-			return strings.Contains(d.capture(ctx, status+" && echo ready || true", io.Discard), "ready\n")
-		})
-	d.run(ctx, status)
+	d.AwaitProtected("data")
 
 	say("2. The application writes new data. Instead of waiting for the schedule, we take the next snapshot by hand.",
 		"East is lost while that snapshot crosses a slow link.")

@@ -162,8 +162,5 @@ func (p *recipe) closeAndOpenWayBack(ctx context.Context, st rig.T) {
 	sum := p.WestCeph.WriteRandom(ctx, st, p.Data, 0)
 	t.RunPages("failback")
 	p.EastCeph.CheckImage(ctx, st, p.Data, sum)
-	require.NoError(st, rig.Until(ctx, func() error {
-		_, err := t.TryPages("volume-status")
-		return err
-	}))
+	awaitOnlyAgentsMissing(t)
 }

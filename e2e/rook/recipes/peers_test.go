@@ -30,10 +30,7 @@ func (p *recipe) protectData(ctx context.Context, st rig.T) {
 	p.Data = p.East.VolumeOf(ctx, st, "data")
 	p.EastCeph.WriteRandom(ctx, st, p.Data, 0)
 	t.RunPages("protect")
-	require.NoError(st, rig.Until(ctx, func() error {
-		_, err := t.TryPages("volume-status")
-		return err
-	}))
+	awaitOnlyAgentsMissing(t)
 }
 
 func (p *recipe) replaceEast(ctx context.Context, st rig.T) {

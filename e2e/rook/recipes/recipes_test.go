@@ -92,3 +92,9 @@ func TestEachRecipeRunsNightlyAndIsDescribed(t *testing.T) {
 		require.Contains(t, read("CONTRIBUTING.md"), "`"+name+"`", "the table that says which change calls for it")
 	}
 }
+
+// awaitOnlyAgentsMissing waits until the volumes would be protected if the clusters had volume agents.
+func awaitOnlyAgentsMissing(t rig.Terminal) {
+	t.Eventually(`{ kubectl rook-clusterset volume status east west -A -o json || true; } | jq -e '.volumes |
+		length > 0 and all(.unknown == null and all(.problems[]; startswith("no volume agent")))'`)
+}
