@@ -1,17 +1,16 @@
 package change
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
-	"time"
 
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/mapping"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -34,9 +33,12 @@ func MakeSafe(ctx context.Context, r *run.Runner, p volume.Pair) (*records.Remap
 	if err != nil {
 		return nil, err
 	}
-	before, safe := s.Image, mapping.Safe(s.Image, inherited.Merge())
-	before.MapOptions = cmp.Or(before.MapOptions, inherited.Own)
-	if !slices.Equal(mapping.Missing(s.PV, before), mapping.Missing(s.PV, safe)) {
+	if err := inherited.Check(s.Image); err != nil {
+		return nil, err
+	}
+	// The inherited options don't count as present, because they can be newer than a mapping.
+	safe := mapping.Safe(s.Image, inherited.Merge())
+	if !slices.Equal(mapping.Missing(s.PV, s.Image), mapping.Missing(s.PV, safe)) {
 		// The record comes first, because nothing else would show afterwards that the mappings are old.
 		remap = &records.Remap{Image: s.Image.ID}
 		if err := writeRemap(ctx, r, s, "note that its settings are changing", remap); err != nil {
@@ -56,7 +58,8 @@ func setMapOptions(ctx context.Context, r *run.Runner, s *volume.Side, options s
 	}
 	edit := mapping.Edit{Before: s.Image.MapOptions, After: options}
 	return r.Change(ctx, s, "set the image's map options to "+options, func() error {
-		if err := s.Pool().SetMetadata(ctx, s.OpenName(), v1alpha1.MapOptionsMetadataKey, pvc.Encode(edit)); err != nil {
+		err := s.Pool().SetMetadata(ctx, s.OpenName(), v1alpha1.MapOptionsMetadataKey, pvc.Encode(edit))
+		if err != nil {
 			return err
 		}
 		return s.Pool().SetMetadata(ctx, s.OpenName(), rbd.MapOptionsKey, options)
@@ -76,7 +79,7 @@ func ListOldMappings(
 	case !old.IsEmpty():
 		return remap, writeRemap(ctx, r, s, "note the mappings that lack these settings", remap)
 	case s.Image.IsMirrored():
-		remap.Ended = time.Now().UTC()
+		// The agent sets Ended, because the clock of a command can differ from that of the snapshots.
 		return remap, writeRemap(ctx, r, s, "note that its copy has to be verified", remap)
 	}
 	return nil, writeRemap(ctx, r, s, "note that nothing has it mapped", nil)
@@ -92,9 +95,17 @@ func writeRemap(ctx context.Context, r *run.Runner, s *volume.Side, what string,
 	})
 }
 
-// ForgetRemap removes the record in the side's cluster, if there is one.
+// ForgetRemap removes the record in the side's cluster, unless an old mapping still exists. The image keeps its lock,
+// so nothing else would tell a later volume protect of that mapping.
 func ForgetRemap(ctx context.Context, r *run.Runner, s *volume.Side) error {
-	if _, exists, err := records.Remaps.Get(ctx, s, s.ImageName); !exists {
+	remap, exists, err := records.Remaps.Get(ctx, s, s.ImageName)
+	if !exists {
+		return err
+	}
+	switch err := observe.CheckRemapped(ctx, s, remap.For(s.Image)); {
+	case obstacle.IsRefused(err):
+		return nil
+	case err != nil:
 		return err
 	}
 	return writeRemap(ctx, r, s, "remove the record of its old mappings", nil)

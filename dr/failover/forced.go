@@ -65,7 +65,7 @@ func (f *forcedFailover) steps() []run.Step[*promotion] {
 
 		// forced_promote.go writes the PVs and the PVCs, saves the data that will have to be written back, and gets
 		// rbd-mirror out of the way (forced_fence.go). After a kill, the copies are still read-only, and mirroring goes
-		// on if the other cluster returns.
+		// on if the other cluster returns. A slow volume is prepared in the background, and deliver waits for that.
 		{Name: "prepare", All: f.prepareAll, IsIndependent: true},
 
 		// From here on, each volume goes at its own pace.
@@ -90,8 +90,8 @@ func (f *forcedFailover) deliver(ctx context.Context, t *promotion) error {
 		return f.create(ctx, t)
 	}
 
-	// forced_promote.go: if more data has arrived since the choice, promote chooses again. It hides an image that is
-	// going to be rewritten, so a pod can mount any other one as soon as it is primary.
+	// forced_promote.go: if more data has arrived since the choice, promote renews it with Choice.Renew. It hides an
+	// image that is going to be rewritten, so a pod can mount any other one as soon as it is primary.
 	if !t.Image.IsPrimary() {
 		if err := f.promote(ctx, t); err != nil || f.DryRun {
 			return err

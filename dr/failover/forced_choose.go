@@ -110,6 +110,7 @@ func (f *forcedFailover) choose(ctx context.Context, promotions []*promotion) er
 		chosen := chooseIn(n)
 		if f.wish.IsNewest() {
 			if err := checkSetFits(ctx, chosen, demands); err != nil {
+				// With this error, the group gets its newest copies as a doubt.
 				n.SetErr = err
 				chosen = chooseIn(n)
 			}

@@ -59,7 +59,8 @@ func (f *forcedFailover) showAndConfirm(ctx context.Context, promotions []*promo
 
 func (f *forcedFailover) mustAllStop() bool { return !f.wish.IsNewest() && f.Report().Err() != nil }
 
-// needsConsent returns false for a volume that keeps its data, or that only gets what an earlier run has begun to write.
+// needsConsent returns false for a volume that keeps its data, or that only gets what an earlier run has begun to
+// write.
 func (t *promotion) needsConsent() bool {
 	if c := t.choice; c.Source == state.Point {
 		isBegun := t.Interrupted != nil && t.Interrupted.Image == c.Point.Image

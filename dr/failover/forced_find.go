@@ -57,7 +57,8 @@ func (f *forcedFailover) find(ctx context.Context, from, to volume.Cluster) ([]*
 			}
 			if err == nil {
 				peer := peers[v.To.Spec()]
-				promotions = append(promotions, &promotion{Listing: &state.Listing{Side: v.To, Peer: peer}, inLost: peer})
+				promotions = append(promotions,
+					&promotion{Listing: &state.Listing{Side: v.To, Peer: peer}, inLost: peer})
 			}
 			errs = append(errs, volume.FailureOf(v, err))
 		case len(f.Names) > 0:

@@ -19,8 +19,8 @@ import (
 
 // endSharedHistory replaces the snapshots of an image that was promoted from a complete copy of its peer's demotion.
 // Ceph would take that for a planned failover and let the peer follow, although nothing has checked the peer for writes
-// after its demotion. After a kill before this write, only the annotation tells the other commands that the peer needs a
-// resync.
+// after its demotion. After a kill before this write, only the annotation tells the other commands that the peer needs
+// a resync.
 func (f *forcedFailover) endSharedHistory(ctx context.Context, t *promotion) error {
 	record := t.LastForcedFailover()
 	if record == nil || record.PeerDemoted.IsZero() {
@@ -73,8 +73,8 @@ func (f *forcedFailover) schedule(ctx context.Context, t *promotion) error {
 	return errors.Join(ensure(ctx, f.Runner, t.Side, interval), f.sendPoint(ctx, t), t.deferredErr())
 }
 
-// sendPoint takes a mirror snapshot of an image that has gone back to the point that the user has asked for. A peer that
-// follows the image would otherwise keep the discarded data until the next scheduled snapshot.
+// sendPoint takes a mirror snapshot of an image that has gone back to the point that the user has asked for. A peer
+// that follows the image would otherwise keep the discarded data until the next scheduled snapshot.
 func (f *forcedFailover) sendPoint(ctx context.Context, t *promotion) error {
 	mayBeInUse := t.found == rbd.Primary && t.discarded == nil
 	if f.wish.IsNewest() || mayBeInUse {

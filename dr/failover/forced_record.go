@@ -56,8 +56,8 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *promotion) {
 	}
 }
 
-// recordPointTime corrects the annotation after the image has got the data of a point. Like recordFailover, it keeps its
-// error for the last step.
+// recordPointTime corrects the annotation after the image has got the data of a point. Like recordFailover, it keeps
+// its error for the last step.
 func (f *forcedFailover) recordPointTime(ctx context.Context, t *promotion) {
 	if t.choice.Source != state.Point || t.volumeErr != nil {
 		return

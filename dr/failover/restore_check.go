@@ -120,7 +120,8 @@ func (f *restorer) checkAtHome(ctx context.Context, t *restoreTask) error {
 		}
 	case d.Image.Phase() == rbd.Primary:
 		return advice.Error{
-			Err:     obstacle.Refuse("it is primary in %s, and the cluster where the application runs comes first", f.standby),
+			Err: obstacle.Refuse("it is primary in %s, and the cluster where the application runs comes first",
+				f.standby),
 			Command: f.recommend("restore", f.standby, f.home, f.wish.AsOf),
 		}
 	}
@@ -209,7 +210,8 @@ func (f *restorer) recommend(name, first, second string, at time.Time, flags ...
 func (f *restorer) conclude(ctx context.Context, tasks []*restoreTask) error {
 	f.FlushProgress()
 	err := f.Report().Err()
-	needsForce := seemsDown(err, f.home) || slices.ContainsFunc(tasks, func(t *restoreTask) bool { return t.needsForce })
+	needsForce := seemsDown(err, f.home) ||
+		slices.ContainsFunc(tasks, func(t *restoreTask) bool { return t.needsForce })
 	switch {
 	case ctx.Err() != nil:
 	case err == nil && !f.DryRun:

@@ -242,7 +242,8 @@ func TestAgentsOnlyReportARestoreThatHasBeenKilled(t *testing.T) {
 				d.Round()
 				for _, agent := range agents {
 					s := agent.Status("a")
-					assert.Contains(t, []status.State{status.Protected, status.Pending}, s.State, "%s: %+v", c.Written, s)
+					assert.Contains(t, []status.State{status.Protected, status.Pending}, s.State,
+						"%s: %+v", c.Written, s)
 					assert.NoError(t, s.Points.Problem, c.Written)
 				}
 			}

@@ -110,11 +110,22 @@ func Safe(i rbd.Image, inherited string) rbd.Image {
 	return i
 }
 
+// Check refuses an image without a value of its own if no single mode is right for both clusters.
+func (in Inherited) Check(i rbd.Image) error {
+	if i.MapOptions != "" || (ModeOf(in.Own) == legacyMode) == (ModeOf(in.Peer) == legacyMode) {
+		return nil
+	}
+	return obstacle.Refuse("only one of the clusters has %s in its rbd_default_map_options, but the image's own "+
+		"options would apply in both. Give both pools the same ms_mode, or choose one for the image with rbd config "+
+		"image set (%s)", legacyMode, Page)
+}
+
 // Merge returns the options with which an image begins when it gets a value of its own. That value replaces what both
 // clusters would give the image, so it has the stronger of their modes.
 func (in Inherited) Merge() string {
 	options, own, peer := split(in.Own), ModeOf(in.Own), ModeOf(in.Peer)
-	if own != legacyMode && peer != legacyMode && slices.Index(modes, peer) > slices.Index(modes, own) {
+	// Without a mode, rbd uses the default one or the old protocol, depending on its release.
+	if rank := slices.Index(modes, peer); rank > slices.Index(modes, own) && rank >= slices.Index(modes, DefaultMode) {
 		options = append(slices.DeleteFunc(options, isMode), peer)
 	}
 	return strings.Join(options, ",")

@@ -47,14 +47,22 @@ func TestImageKeepsWhatItWouldInherit(t *testing.T) {
 		{"", "ms_mode=secure", "", "ms_mode=secure,notrim,noshare"},
 		{"", "rxbounce,ms_mode=prefer-crc", "queue_depth=8,ms_mode=secure", "rxbounce,ms_mode=secure,notrim,noshare"},
 		{"", "ms_mode=secure", "ms_mode=crc", "ms_mode=secure,notrim,noshare"},
-		{"", "ms_mode=legacy", "ms_mode=secure", "ms_mode=legacy,notrim,noshare"},
-		{"", "", "ms_mode=legacy", "notrim,noshare"},
+		{"", "ms_mode=legacy", "ms_mode=legacy", "ms_mode=legacy,notrim,noshare"},
+		{"", "", "ms_mode=crc", "notrim,noshare"},
 		{"", "", "ms_mode=misspelled", "notrim,noshare"},
 		{"share, queue_depth=8,", "rxbounce", "", "queue_depth=8,notrim,noshare"},
 	} {
 		got := Safe(rbd.Image{MapOptions: c.ofImage}, Inherited{c.own, c.peer}.Merge())
 		require.Equal(t, c.want, got.MapOptions, "%+v", c)
 	}
+}
+
+func TestLegacyModeInOnlyOneClusterIsRefused(t *testing.T) {
+	for _, inherited := range []Inherited{{legacyMode, "ms_mode=secure"}, {"", legacyMode}} {
+		require.ErrorContains(t, inherited.Check(rbd.Image{}), "Give both pools the same ms_mode")
+		require.NoError(t, inherited.Check(rbd.Image{MapOptions: legacyMode}))
+	}
+	require.NoError(t, Inherited{legacyMode, legacyMode}.Check(rbd.Image{}))
 }
 
 func TestUndoKeepsALaterChange(t *testing.T) {
@@ -84,7 +92,8 @@ func TestSafeImageLosesNothingAndCanGoBack(t *testing.T) {
 			applied = inherited.Own
 		}
 		require.GreaterOrEqual(t, slices.Index(modes, ModeOf(safe.MapOptions)), slices.Index(modes, ModeOf(applied)))
-		kept := slices.DeleteFunc(split(applied), func(o string) bool { return isMode(o) || o == "trim" || o == "share" })
+		kept := slices.DeleteFunc(split(applied),
+			func(o string) bool { return isMode(o) || o == "trim" || o == "share" })
 		require.Subset(t, split(safe.MapOptions), kept)
 	}
 }

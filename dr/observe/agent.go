@@ -17,17 +17,22 @@ const agentSilence = 10 * time.Minute
 // agentPage says how to install the volume agent.
 const agentPage = advice.Docs + "use/protect.md#install-the-volume-agent"
 
-// readAgent returns what the volume agent of the side's cluster has published about it.
-func readAgent(ctx context.Context, s *volume.Side) Agent {
-	stored, err := Omap(ctx, s, records.Images.Object)
-	agent := agentIn(stored, s.ImageName, s.Image)
-	agent.IsSilent, agent.Err = time.Since(agent.Time) > agentSilence, err
-	return agent
+// readTools sets Agent and ToolboxFault for a command.
+func readTools(ctx context.Context, s *Site) {
+	stored, err := Omap(ctx, s.Side, records.Images.Object)
+	s.Agent = agentIn(stored, s.ImageName, s.Image)
+	s.Agent.IsSilent, s.Agent.Err = time.Since(s.Agent.Time) > agentSilence, err
+	// The command warns if the preflight fails.
+	if found, err := Preflight(ctx, s.Side); err == nil {
+		s.ToolboxFault = found.ImageFault()
+	}
 }
 
-// CheckAgent is Site.CheckAgent for a side that hasn't been observed.
-func CheckAgent(ctx context.Context, s *volume.Side) error {
-	return (&Site{Side: s, Agent: readAgent(ctx, s)}).CheckAgent()
+// Tools returns the site of a side with nothing but Agent and ToolboxFault.
+func Tools(ctx context.Context, side *volume.Side) *Site {
+	s := &Site{Side: side}
+	readTools(ctx, s)
+	return s
 }
 
 // CheckAgent refuses a volume that no agent looks after in this site, so that nothing would find damage in its copy.

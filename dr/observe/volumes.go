@@ -60,11 +60,7 @@ func readImages(ctx context.Context, o *Observation) {
 	}
 	for i := range o.Sites {
 		if s := &o.Sites[i]; s.IsRead {
-			s.Agent = readAgent(ctx, s.Side)
-			// The command warns if the preflight fails.
-			if found, err := Preflight(ctx, s.Side); err == nil {
-				s.ToolboxFault = found.ImageFault()
-			}
+			readTools(ctx, s)
 		}
 	}
 	o.Release = o.FindRelease(time.Now())

@@ -116,7 +116,9 @@ func TestSafeVolumeNeedsNoRestart(t *testing.T) {
 				pv.Spec.CSI.VolumeAttributes["mapOptions"] = "krbd:notrim,noshare"
 			})
 		},
-		"by its pool": func(w *drtest.World) { w.Model.East.MapOptions = "noshare,notrim" },
+		"by its image": func(w *drtest.World) {
+			w.Model.East.Images[drtest.ImageOf("a")].Metadata[rbd.MapOptionsKey] = "noshare,notrim"
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -124,6 +126,29 @@ func TestSafeVolumeNeedsNoRestart(t *testing.T) {
 				attach(w, "a")
 				w.StartAgents().Await("a", status.Protected)
 				require.Contains(t, w.Command().Must(drtest.RunProtect), "a: protected: west has a complete copy")
+			})
+		})
+	}
+}
+
+func TestNothingHidesAnOldMapping(t *testing.T) {
+	for name, hide := range map[string]func(*drtest.World){
+		"the pool has got the options since": func(w *drtest.World) {
+			w.WithVolumes("a").Model.East.MapOptions = "notrim,noshare"
+			setClient(w, "a", true)
+		},
+		"unprotect has left the lock": func(w *drtest.World) {
+			w.East.MapOptions = "notrim,noshare"
+			w.East.Provision("a", "a", drtest.OnlyLayering...)
+			setClient(w, "a", true)
+			w.Command().Must(drtest.RunProtect)
+			w.Command().Must(drtest.RunUnprotect)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				hide(w)
+				require.Contains(t, w.Command().Must(drtest.RunProtect), "it was mapped before it got the settings")
 			})
 		})
 	}
@@ -140,6 +165,7 @@ func TestUpgradeChangesNoImageUntilSomebodyRunsProtect(t *testing.T) {
 
 		time.Sleep(2 * time.Second)
 		require.Contains(t, w.Command().Must(drtest.RunProtect), "a: mirrored, but not protected yet")
+		a.Round()
 		w.Mirror(w.East, w.West, "a")
 		a.Round()
 		require.Equal(t, 1, a.OfEast.VerifyAll())
@@ -184,6 +210,7 @@ func TestVolumeIsNotProtectedWithoutAnAgentThatCanVerifyIt(t *testing.T) {
 		a.OfEast.Peer = func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, drtest.ErrDown }
 		a.Round()
 		require.Contains(t, drtest.Encode(w.Command().Status()["a"].Problems), "agent in east can't read west")
+		require.Contains(t, w.Command().Must(drtest.RunProtect), "a: mirrored, but not protected yet")
 	})
 }
 

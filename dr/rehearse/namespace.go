@@ -32,8 +32,13 @@ type namespacePlan struct {
 	needsNamespace, needsPolicy bool
 }
 
+// newNamespace can't use ManagedLabel, because an admission policy keeps our prefix for the settings of a namespace.
 func newNamespace(name string) *corev1.Namespace {
-	return &corev1.Namespace{Name: name, Labels: v1alpha1.ManagedLabels()}
+	return &corev1.Namespace{Name: name, Labels: map[string]string{v1alpha1.ManagedByLabel: v1alpha1.Manager}}
+}
+
+func isOwn(namespace *corev1.Namespace) bool {
+	return namespace.Labels[v1alpha1.ManagedByLabel] == v1alpha1.Manager
 }
 
 // newPolicy returns a policy that doesn't let the pods of the namespace open any connection.
@@ -65,7 +70,7 @@ func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolum
 	err := r.target.Client.List(ctx, list, client.InNamespace(r.into))
 	policies := list.Items
 	hasPolicy := slices.ContainsFunc(policies, func(p networkingv1.NetworkPolicy) bool { return p.Name == policyName })
-	if v1alpha1.IsManaged(namespace.Labels) && !hasPolicy {
+	if isOwn(namespace) && !hasPolicy {
 		r.plan.needsPolicy = true
 		policies = append(policies, *newPolicy(r.into))
 	}
@@ -152,7 +157,7 @@ func (r rehearser) checkInNewNamespace(ctx context.Context, v *rehearsedVolume) 
 func (c cleanup) explainNamespace(ctx context.Context, cluster *volume.Inventory) {
 	// If the user may not list namespaces, there is no advice.
 	namespace, _ := cluster.Namespace(ctx, c.Namespace)
-	if !v1alpha1.IsManaged(namespace.Labels) || namespace.DeletionTimestamp != nil {
+	if !isOwn(namespace) || namespace.DeletionTimestamp != nil {
 		return
 	}
 	text := fmt.Sprintf("Namespace %s, which volume rehearse has created, stays in %s and can be used for another "+

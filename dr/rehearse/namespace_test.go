@@ -108,7 +108,7 @@ func TestRehearsalCreatesAnIsolatedNamespaceThatOutlastsIt(t *testing.T) {
 		first := w.Command()
 		first.Must(rehearse)
 		require.Equal(t, []string{createNamespace, createPolicy}, first.Written[:2])
-		require.True(t, v1alpha1.IsManaged(drtest.Get(w.West, trial()).Labels))
+		require.Equal(t, ownLabels, drtest.Get(w.West, trial()).Labels)
 		require.JSONEq(t, `{"podSelector": {}, "policyTypes": ["Egress"]}`,
 			drtest.Encode(drtest.Get(w.West, noEgress()).Spec))
 
@@ -201,7 +201,7 @@ func TestNamespaceThatIsNotIsolatedIsADoubt(t *testing.T) {
 		},
 		"a way out of our namespace": {
 			func(w *drtest.World) {
-				w.West.Add(&corev1.Namespace{Name: "trial", Labels: v1alpha1.ManagedLabels()})
+				w.West.Add(&corev1.Namespace{Name: "trial", Labels: ownLabels})
 				addPolicy(w, "no-egress", `{policyTypes: [Egress]}`)
 				addPolicy(w, "mail", allowsMail)
 			}, "NetworkPolicy mail lets",
@@ -259,3 +259,6 @@ func TestRehearsalDoesNotChangeAnIsolatedNamespaceOfTheUser(t *testing.T) {
 		require.NotContains(t, w.Command().Must(drtest.EndRehearsal), deleteAdvice)
 	})
 }
+
+// ownLabels don't have our prefix, which the policy rook-clusterset-namespace-settings would refuse.
+var ownLabels = map[string]string{"app.kubernetes.io/managed-by": "rook-clusterset"}

@@ -61,11 +61,6 @@ func ToolboxWarnings(p rbd.Preflight, cluster string) (warnings []advice.Warning
 const toolboxRemedy = "Give Deployment rook-ceph-tools the image of the CephCluster, or the volume commands may fail " +
 	"in a disaster (" + releasesPage + ")"
 
-// DescribeToolboxFault returns a message for the ImageFault of the toolbox in the named cluster.
-func DescribeToolboxFault(cluster, fault string) string {
-	return fmt.Sprintf("the image of Rook's toolbox in %s %s. %s", cluster, fault, toolboxRemedy)
-}
-
 func releaseWarnings(p rbd.Preflight, cluster string) (warnings []advice.Warning) {
 	add := func(text, remedy string) {
 		warning := advice.Warning{Subject: cluster, Text: text, Remedy: remedy + " (" + releasesPage + ")."}

@@ -24,7 +24,9 @@ func ConcludeMirrored(ctx context.Context, r *run.Runner, v *volume.Volume, deta
 	}
 	needs := []error{checkRemapDone(ctx, v.From, last)}
 	for _, s := range v.Sides() {
-		needs = append(needs, mapping.Check(s.PV, v.From.Image, s.Cluster.Name), observe.CheckAgent(ctx, s))
+		site := observe.Tools(ctx, s)
+		needs = append(needs, mapping.Check(s.PV, v.From.Image, s.Cluster.Name), site.CheckAgent(),
+			CheckAgentReads(site, v.To.Cluster.Name), CheckAgentImage(site), CheckToolbox(site))
 	}
 	state := "protected"
 	for _, need := range needs {

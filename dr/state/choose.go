@@ -33,8 +33,8 @@ type Choice struct {
 // GoesBack returns whether the data of a recovery point still has to be written.
 func (c Choice) GoesBack() bool { return c.Source == Point && !c.IsWritten }
 
-// Renew returns the choice after more data has arrived. A volume that gets its newest state gets that data too. One that
-// goes back to a point keeps to it, so that its group stays together, and the new data is among what is discarded.
+// Renew returns the choice after more data has arrived. A volume that gets its newest state gets that data too. One
+// that goes back to a point keeps to it, so that its group stays together, and the new data is among what is discarded.
 func (c Choice) Renew(l *Listing) Choice {
 	if c.Source != Point {
 		c.State = l.Newest

@@ -37,7 +37,9 @@ func randomGroup(random *rand.Rand) *Namespace {
 			s.Image.ID, s.Image.Mirroring.State, s.Image.Mirroring.Mode = name, "enabled", "snapshot"
 		}
 		for at := 0; at < 20; at += 6 {
-			p := records.Point{Image: fmt.Sprint(name, "-", at), Time: minute(at), Set: minute(at), Kept: rbd.Kept{ID: "1"}}
+			p := records.Point{
+				Image: fmt.Sprint(name, "-", at), Time: minute(at), Set: minute(at), Kept: rbd.Kept{ID: "1"},
+			}
 			if at == 0 || random.IntN(6) > 0 {
 				l.Points = append(l.Points, l.stateOf(p))
 			}

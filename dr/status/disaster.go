@@ -34,7 +34,8 @@ func (d *Disaster) Describe(namespace string) string {
 	case d.withoutSet != "":
 		return fmt.Sprintf("In a forced failover to %s, %s.", d.Cluster, d.withoutSet)
 	case d.Source == state.Point:
-		return fmt.Sprintf("A forced failover to %s would give namespace %s the set of %s.", d.Cluster, namespace, d.Data)
+		return fmt.Sprintf("A forced failover to %s would give namespace %s the set of %s.",
+			d.Cluster, namespace, d.Data)
 	}
 	return ""
 }

@@ -1,10 +1,7 @@
 package status
 
 import (
-	"time"
-
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 )
 
@@ -18,29 +15,12 @@ func checkAgents(v *verdict) {
 			continue
 		}
 		// The agent itself reports that it can't read the other cluster, and so does the command if it can't either.
-		if why := s.Agent.PeerProblem; why != "" && v.Agent == nil && s.Image.IsPrimary() && d.There.IsRead {
-			v.addProblem(`the volume agent in %s can't read %s, so nothing verifies the copy: "%s"`, s.Cluster.Name,
-				d.There.Cluster.Name, records.QuoteAgent(why))
+		if v.Agent == nil && d.There.IsRead {
+			v.add(risk.CheckAgentReads(s, d.There.Cluster.Name))
 		}
 	}
 }
 
-// checkAgentImage passes on what the preflight of the cluster's volume agent has found. That includes an agent that has
-// gone silent, because its image is the likely cause.
-func checkAgentImage(v *verdict, d observe.Direction) {
-	agent, name := d.Here.Agent, "the volume agent in "+d.Here.Cluster.Name
-	if agent.ImageFault == "" {
-		return
-	}
-	if agent.IsSilent {
-		name += ", which hasn't worked since " + agent.Time.UTC().Format(time.RFC3339) + ","
-	}
-	v.addProblem("%s", risk.DescribeAgentFault(name, records.QuoteAgent(agent.ImageFault)))
-}
+func checkAgentImage(v *verdict, d observe.Direction) { v.add(risk.CheckAgentImage(d.Here)) }
 
-// checkToolbox checks that the toolbox could carry out a failover.
-func checkToolbox(v *verdict, d observe.Direction) {
-	if fault := d.Here.ToolboxFault; fault != "" {
-		v.addProblem("%s", risk.DescribeToolboxFault(d.Here.Cluster.Name, fault))
-	}
-}
+func checkToolbox(v *verdict, d observe.Direction) { v.add(risk.CheckToolbox(d.Here)) }

@@ -60,7 +60,8 @@ func TestZerosAreDamageUnlessTrimmingExplainsThem(t *testing.T) {
 			require.Equal(t, kinds[name].want, found.Verification.Result, name)
 			require.Equal(t, isDamaged, strings.Contains(drtest.Encode(found.Problems), "--repair"), name)
 			require.Equal(t, kinds[name].want, a.OfWest.Status(name).Verification.Result, name)
-			require.Equal(t, isDamaged, strings.Contains(drtest.Encode(a.OfEast.Status(name).Problems), "--repair"), name)
+			require.Equal(t, isDamaged,
+				strings.Contains(drtest.Encode(a.OfEast.Status(name).Problems), "--repair"), name)
 		}
 		c := w.Command("written")
 		c.DryRun = true

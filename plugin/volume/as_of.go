@@ -58,9 +58,9 @@ var timeLayouts = []string{
 	"Mon, 2 Jan 2006 15:04:05ZONE", "Mon Jan 2 15:04:05ZONE 2006", "Mon Jan 2 15:04:05 2006 ZONE",
 }
 
-// parseAsOf reads a time as people type and paste it. It needs a zone that has one meaning, because a guess would choose
-// a recovery point that is hours off. An empty text is an error, so that an unset variable in a script doesn't select the
-// newest data, which is what the user wants to avoid.
+// parseAsOf reads a time as people type and paste it. It needs a zone that has one meaning, because a guess would
+// choose a recovery point that is hours off. An empty text is an error, so that an unset variable in a script doesn't
+// select the newest data, which is what the user wants to avoid.
 func parseAsOf(text string, now time.Time) (state.Wish, error) {
 	typed := strings.Trim(strings.Join(strings.Fields(text), " "), `"'.,`)
 	text = strings.ToUpper(typed)

@@ -45,7 +45,7 @@ func TestDisasterDemo(t *testing.T) {
 	context.AfterFunc(d.T.Context(), stop)
 
 	say("1. An application in east writes to the PVC shop/data, and you protect that PVC.",
-		"This demo has no volume agents, so the command warns that nothing verifies the copy, and you do that yourself.")
+		"This demo has no volume agents, so the command warns of that, and you verify the copy yourself.")
 	d.run(ctx, `site write east "`+monday+`"`)
 	d.run(ctx, "kubectl rook-clusterset volume protect east west data --interval 1d")
 	d.requireText(ctx, "west", monday)

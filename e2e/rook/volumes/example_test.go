@@ -11,8 +11,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/rig"
 )
 
-// example is the pod of docs/get-started/example.md. At each start, it adds a line to /data/log and prints that file. The test
-// writes further files through it.
+// example is the pod of docs/get-started/example.md. At each start, it adds a line to /data/log and prints that file.
+// The test writes further files through it.
 type example struct {
 	disk   rig.Disk
 	starts int
@@ -26,8 +26,8 @@ func (e *example) add(p place, name string) {
 	e.files = p.files("app", "/data")
 }
 
-// startIn starts the pod with the commands of docs/get-started/example.md. It asserts that the volume has seen each earlier start
-// and has all files, and that the node has mapped the image as the StorageClass says.
+// startIn starts the pod with the commands of docs/get-started/example.md. It asserts that the volume has seen each
+// earlier start and has all files, and that the node has mapped the image as the StorageClass says.
 func (e *example) startIn(p place) {
 	log := p.t.RunPages("app-in-west", rig.Edit{Pattern: "west", Text: p.ceph.ID})
 	e.starts++

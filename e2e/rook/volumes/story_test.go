@@ -1,5 +1,5 @@
-// Package volumes_test tells one story about all volume features, on two running sites. Seven applications go through it
-// side by side, each in a namespace of its own, and all of them suffer the same disaster.
+// Package volumes_test tells one story about all volume features, on two running sites. Seven applications go through
+// it side by side, each in a namespace of its own, and all of them suffer the same disaster.
 package volumes_test
 
 import (
