@@ -203,10 +203,10 @@ linters:
             - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the agent uses the operations, and not the other way round"}
         values:
-          files: ["**/dr/volume/*", "**/dr/group/*", "!$test"]
+          files: ["**/dr/volume/*", "**/dr/group/*", "**/dr/mapping/*", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: context, desc: "packages volume and group never send a request"}
+            - {pkg: context, desc: "packages volume, group and mapping never send a request"}
         readers:
           files: ["**/dr/volume/*", "**/dr/records/*", "**/dr/observe/*"]
           list-mode: lax
@@ -226,6 +226,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/dr/volume
             - github.com/rook-clusterset/rook-clusterset/dr/records
             - github.com/rook-clusterset/rook-clusterset/dr/group
+            - github.com/rook-clusterset/rook-clusterset/dr/mapping
             - github.com/rook-clusterset/rook-clusterset/dr/observe
             - github.com/rook-clusterset/rook-clusterset/dr/run
             - github.com/rook-clusterset/rook-clusterset/internal/kube

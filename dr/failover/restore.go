@@ -44,7 +44,7 @@ func Restore(ctx context.Context, o run.Options, home, standby volume.Cluster, w
 	wish.Returns = true
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		f := &restorer{
-			plannedFailover: plannedFailover{Runner: r}, home: home.Name, standby: standby.Name, wish: wish,
+			Runner: r, home: home.Name, standby: standby.Name, wish: wish,
 			began: time.Now().UTC().Truncate(time.Second),
 		}
 		r.IsRestore, r.WayBack = true, nothingDemoted

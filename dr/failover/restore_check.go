@@ -233,7 +233,7 @@ func (f *restorer) conclude(ctx context.Context, tasks []*restoreTask) error {
 	case f.isConfirmed:
 		f.ExplainUnfinished()
 	}
-	return nil
+	return nil //nolint:nilerr // The report already has that error.
 }
 
 // showUndo prints the command that brings the discarded data back. That is one for all volumes, unless their data was

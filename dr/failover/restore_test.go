@@ -61,7 +61,8 @@ func TestRestoreUndoesAMistakeWhereTheApplicationRuns(t *testing.T) {
 		later := w.East.Write("a", "later")
 		w.Mirror(w.East, w.West, "a")
 		requireRestored(w, later, "after the next transfer")
-		require.Equal(t, ids, []string{w.East.Image("a").ID, w.West.Image("a").ID}, "nothing has been resynced")
+		present := []string{w.East.Image("a").ID, w.West.Image("a").ID}
+		require.Equal(t, ids, present, "nothing has been resynced")
 	})
 }
 

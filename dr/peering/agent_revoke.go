@@ -104,8 +104,8 @@ func planRevocation(
 }
 
 // mayHavePeer returns false if the pool is known not to have a peer.
-func (p poolSetup) mayHavePeer() bool {
-	return len(p.mirror.Peers)+len(p.secretNames) > 0 || p.cephErr != nil
+func (s poolSetup) mayHavePeer() bool {
+	return len(s.mirror.Peers)+len(s.secretNames) > 0 || s.cephErr != nil
 }
 
 // Changes returns a phrase for each change that the revocation would make.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestAsOfTakesTimesAsPeopleTypeAndPasteThem(t *testing.T) {
@@ -34,7 +35,7 @@ func TestAsOfNeverGuesses(t *testing.T) {
 		"0001-01-01T00:00:00Z": "can read", "2M": "months",
 	} {
 		_, err := parseAsOf(text, time.Now())
-		assert.ErrorContains(t, err, cause, text)
+		require.ErrorContains(t, err, cause, text)
 		assert.ErrorContains(t, err, "such as 2027-01-31T14:00:00Z", text)
 	}
 }
