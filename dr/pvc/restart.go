@@ -40,7 +40,7 @@ func (v *Volume) DescribeRemap(pods []corev1.Pod) string {
 		}
 		steps = append(steps, step)
 	}
-	released := "kubectl get volumeattachments no longer lists " + v.PV.Name
+	released := "no VolumeAttachment refers to " + v.PV.Name
 	if len(steps) == 0 {
 		return "No pod uses it, so wait until " + released + ", and stop any other client of its image"
 	}
