@@ -1,7 +1,7 @@
 // Package mapping has the rules for the settings with which a node has to map a mirrored volume. Nothing in it sends a
 // request.
 //
-//	notrim          rbd-mirror doesn't transfer a deallocated range, so the copy would keep old data for zeros.
+//	notrim          rbd-mirror doesn't transfer a deallocated range, so the copy would keep its old data there.
 //	exclusive-lock  Without it, a write that an outage of its node has delayed may never reach the copy.
 //	noshare         That outage makes Ceph blocklist the client, which all volumes of the node would otherwise share.
 //

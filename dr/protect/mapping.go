@@ -23,7 +23,7 @@ func (p protector) listOldMappings(ctx context.Context, tasks []*task) error {
 			return listErr
 		}
 		t.remap, err = change.ListOldMappings(ctx, p.Runner, t.From, attachments)
-		if p.DryRun && t.remap.AwaitsRestart() {
+		if p.DryRun && t.remap != nil && !t.remap.IsEmpty() {
 			p.Say(t, "its application would need one restart")
 		}
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -150,6 +151,19 @@ func TestNothingHidesAnOldMapping(t *testing.T) {
 				hide(w)
 				require.Contains(t, w.Command().Must(drtest.RunProtect), "it was mapped before it got the settings")
 			})
+		})
+	}
+}
+
+func TestDryRunOnlyAnnouncesARestartForAMappedVolume(t *testing.T) {
+	for _, isMapped := range []bool{false, true} {
+		drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+			w.WithProtected("a").East.AllowTrimming("a")
+			setClient(w, "a", isMapped)
+			c := w.Command()
+			c.DryRun = true
+			require.Equal(t, isMapped, strings.Contains(c.Must(drtest.RunProtect), "would need one restart"))
+			require.Empty(t, c.Written)
 		})
 	}
 }
