@@ -26,7 +26,9 @@ func protectCommand() *cobra.Command {
 			"arrived.\n" +
 			"It then creates a matching PersistentVolume and PVC in the second cluster, so that your application " +
 			"finds its data when you deploy it there. The reclaim policy of both PersistentVolumes is set to " +
-			"Retain.\nA PVC that can't be protected doesn't hold up the others. A clone that is less than four " +
+			"Retain.\nEach image gets the settings that keep its copy correct, after which fstrim frees no space. An " +
+			"application that already uses a volume without them needs one restart, and the command says so.\n" +
+			"A PVC that can't be protected doesn't hold up the others. A clone that is less than four " +
 			"hours old may belong to a backup tool, so the command skips it with a warning, unless you name it, " +
 			"a DataVolume owns it, or a pod uses it together with a protected volume. If a volume's PVC has been " +
 			"deleted in the cluster where it is primary, the command marks its standby as released. To keep PVCs " +
