@@ -11,11 +11,6 @@ import (
 
 // This file has the rules for taking and expiring points, as pure functions.
 
-// lastLaggingRelease is the newest release of Ceph in which a copy's snapshots are known to hold the data of the
-// transfer before (findings/rbd-mirror-snapshots-lag-by-one.sh). The time of a point depends on that. It was
-// measured with Ceph 18 and 20, and the code that creates and fills those snapshots is the same in 20.2.4 and 21.2.2.
-const lastLaggingRelease = 21
-
 // baseline is a state of a copy that the agent has seen. Only snapshots from after it can become points, because the
 // agent knows what came before them.
 type baseline struct {

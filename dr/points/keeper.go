@@ -39,6 +39,8 @@ type Volume struct {
 	Interval time.Duration
 	// Members are the volumes of its consistency group, including itself. It is nil outside of a group.
 	Members []volume.Location
+	// Parts are the parts of sets that its copy holds.
+	Parts []group.Part
 	// PeerSets are the sets that the agent of the original's pool has announced, by namespace.
 	PeerSets map[string][]records.Set
 	// IsMirroredBack is true if the volume is primary, and the other cluster has a complete copy that follows it.
@@ -337,7 +339,7 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
 	}
 	for _, v := range found.Daemons {
-		if v.Major > lastLaggingRelease {
+		if v.Major > rbd.LastLaggingRelease {
 			p.UncheckedRelease = v.Major
 		}
 	}

@@ -38,6 +38,9 @@ type Image struct {
 	// IsUnlinked is true for a primary image whose newest mirror snapshot isn't linked to any peer. Ceph removes the
 	// links when the pool loses its peer, and a new peer is only linked to the snapshots that are taken afterwards.
 	IsUnlinked bool `json:"unlinked,omitempty"`
+	// IsAwaited is true for a primary image whose newest mirror snapshot hasn't reached the peer yet, which shows in an
+	// older one that is still linked. It says nothing about a first copy.
+	IsAwaited bool `json:"awaited,omitempty"`
 	// UserSnapshots are the ordinary snapshots.
 	UserSnapshots []UserSnapshot `json:"user_snapshots"`
 	// Report is only set for a mirrored image that isn't primary.
@@ -48,6 +51,8 @@ type Image struct {
 	Restrictions Restrictions `json:"restrictions,omitzero"`
 	// MapOptions is the value of MapOptionsKey in the image's metadata.
 	MapOptions string `json:"map_options,omitempty"`
+	// SetLabel is the text that Label decodes. It is read after the snapshots, so it is never older than they are.
+	SetLabel string `json:"set_label,omitempty"`
 	// IsHidden is true while a forced failover keeps clients from opening the image. See Pool.Hide.
 	IsHidden bool `json:"-"`
 }
@@ -245,6 +250,15 @@ func (i Image) NewestNonOrphan() Snapshot {
 func (i Image) IsHalfCopied() bool {
 	last := i.NewestNonOrphan()
 	return last.Name != "" && !last.IsOwn() && !last.Namespace.Complete
+}
+
+// CanTransferChangeItsSnapshot returns whether the unfinished transfer of a half-copied image has one of the two kinds
+// of change that do end up in its snapshot: a shrink, or the data of a user snapshot.
+func (i Image) CanTransferChangeItsSnapshot() bool {
+	complete, _ := i.NewestComplete()
+	incomplete := i.NewestNonOrphan()
+	isBetween := func(s UserSnapshot) bool { return complete.ID < s.ID && s.ID < incomplete.ID }
+	return incomplete.Size < complete.Size || slices.ContainsFunc(i.UserSnapshots, isBetween)
 }
 
 // HasReceived returns whether the image has a complete copy of the peer's snapshot with this ID, or of a newer one.

@@ -3,7 +3,6 @@ package rbd
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -35,13 +34,7 @@ func PlanRecovery(i Image, c Comparison) (Recovery, bool) {
 	// Either difference shows that snapshots lag behind in this Ceph release.
 	snapshotsLag := c.ChangedBeforeCopy || transferBypassedSnapshot
 
-	// Two kinds of change do end up in the incomplete snapshot: shrinking the image, and the data of a user snapshot
-	// that was taken between the two mirror snapshots.
-	wasShrunk := incomplete.Size < complete.Size
-	hasUserSnapshotBetween := slices.ContainsFunc(i.UserSnapshots, func(s UserSnapshot) bool {
-		return complete.ID < s.ID && s.ID < incomplete.ID
-	})
-	transferCanChangeSnapshot := wasShrunk || hasUserSnapshotBetween
+	transferCanChangeSnapshot := i.CanTransferChangeItsSnapshot()
 	hasSuspectChange := transferCanChangeSnapshot && c.ChangedAtUnknownTime
 	mayBeTorn := c.ChangedDuringCopy || hasSuspectChange
 

@@ -1,6 +1,37 @@
 package rbd
 
-import "context"
+import (
+	"context"
+	"encoding/json"
+	"time"
+)
+
+// SetLabel marks a mirror snapshot as a part of a set. The image has it in its metadata while the snapshot is taken,
+// so rbd-mirror gives it to the copy at the end of that transfer, and removes it at the end of the next one.
+type SetLabel struct {
+	// Set is the instant of the set by the clock of the primary cluster, and identifies it within the Namespace.
+	Set       time.Time `json:"set"`
+	Namespace string    `json:"namespace"`
+	// GlobalID and MirrorUUID identify the image and the cluster that the label was written for.
+	GlobalID   string `json:"globalID"`
+	MirrorUUID string `json:"mirrorUUID"`
+	// Until is well before the next scheduled snapshot. A killed agent leaves its label behind, so a transfer that
+	// begins later can be that of an ordinary snapshot.
+	Until time.Time `json:"until"`
+	// Previous is the ID of the mirror snapshot before. PreviousSet is only set if that one was a part of a set, the
+	// peer has received it, and this transfer doesn't change the snapshot that the copy keeps of it.
+	Previous    uint64    `json:"previous"`
+	PreviousSet time.Time `json:"previousSet,omitzero"`
+}
+
+// Label returns the label in the image's metadata. It is zero if there is none, or if it can't be decoded.
+func (i Image) Label() SetLabel {
+	var label SetLabel
+	if json.Unmarshal([]byte(i.SetLabel), &label) != nil {
+		return SetLabel{}
+	}
+	return label
+}
 
 // SetMember names one of the images of a set.
 type SetMember struct {

@@ -51,3 +51,8 @@ func (v Version) ReadsAES256K() bool {
 	}
 	return v.Compare(Version{20, 2, 4}) >= 0
 }
+
+// LastLaggingRelease is the newest release of Ceph in which a copy's snapshots are known to hold the data of the
+// transfer before (findings/rbd-mirror-snapshots-lag-by-one.sh). The time of a recovery point depends on that. It was
+// measured with Ceph 18 and 20, and the code that creates and fills those snapshots is the same in 20.2.4 and 21.2.2.
+const LastLaggingRelease = 21

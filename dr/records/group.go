@@ -30,3 +30,9 @@ type Group struct {
 	NewestSet time.Time `json:"newestSet,omitzero"`
 	Since     time.Time `json:"since,omitzero"`
 }
+
+// MirrorRun is the time for which one rbd-mirror daemon has been running.
+type MirrorRun struct {
+	Started time.Time `json:"started,omitzero"`
+	Ended   time.Time `json:"ended,omitzero"`
+}
