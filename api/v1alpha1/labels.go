@@ -90,8 +90,8 @@ const (
 	// namespace's standby copies. The value is their number and the time between them, such as "24x1h". "0" deletes
 	// them.
 	RecoveryPointsAnnotation = "rook-clusterset.io/recovery-points"
-	// ConsistencyGroupAnnotation with the value "true" on a Namespace in either cluster makes its protected volumes a
-	// consistency group. "false" in either cluster ends the group, and turns off the warning that suggests one.
+	// ConsistencyGroupAnnotation with the value "false" on a Namespace in either cluster keeps its protected volumes
+	// from being a consistency group. "true" accepts the pause of a group that is too large to be one by default.
 	ConsistencyGroupAnnotation = "rook-clusterset.io/consistency-group"
 	// FlattenClonesAnnotation with the value "true" on a Namespace lets the volume agent flatten the clones that it is
 	// asked to protect there.
@@ -149,6 +149,9 @@ const (
 	// RecoveryPointsObject is a RADOS object in a mirrored pool. Its omap describes each recovery point as JSON, by the
 	// name of the point's image.
 	RecoveryPointsObject = "rook-clusterset.recovery-points"
+	// SetsObject is a RADOS object in a mirrored pool. Its omap has the last set of each primary image in a consistency
+	// group, and what a copy's sets depend on.
+	SetsObject = "rook-clusterset.sets"
 	// DeletionsObject is a RADOS object in a mirrored pool. Its omap has the ID of each image that a command is about
 	// to delete permanently, under the image's name.
 	DeletionsObject = "rook-clusterset.deletions"

@@ -27,6 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -57,7 +58,7 @@ type Options struct {
 }
 
 // Agent is the volume agent of one cluster. Round, VerifyNext, TakeSets and FlattenNext may run concurrently with each
-// other, but none of them may run concurrently with itself.
+// other, and only TakeSets may run concurrently with itself.
 type Agent struct {
 	Options
 
@@ -151,6 +152,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 	r.observe(ctx)
 	remapErr := r.followRemaps(ctx)
 	r.findGroups(ctx)
+	schedulesErr := r.restoreSchedules(ctx)
 	pointsErr := r.keepPoints(ctx)
 	r.assess(ctx)
 	if ctx.Err() != nil {
@@ -158,7 +160,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 		return Report{}, context.Cause(ctx)
 	}
 	report := r.publish(ctx)
-	report.Err = errors.Join(guardErr, remapErr, report.Err, pointsErr)
+	report.Err = errors.Join(guardErr, remapErr, schedulesErr, report.Err, pointsErr)
 	return report, nil
 }
 
@@ -185,6 +187,8 @@ type agentVolume struct {
 	// annotation is the value of ConsistencyGroupAnnotation in this cluster, and group is nil outside of a group.
 	annotation string
 	group      *consistencyGroup
+	// parts are those of the sets that a copy in a group holds.
+	parts []group.Part
 	// The remaining fields are set in the phase assess.
 	seen     *observe.Observation
 	points   points.State

@@ -25,7 +25,6 @@ const (
 	notProtectedReason = "NotProtected"
 	noPointsReason     = "RecoveryPointsNotTaken"
 	deletedEarlyReason = "RecoveryPointsDeletedEarly"
-	noGroupReason      = "NoConsistencyGroup"
 	differsReason      = "StandbyDiffers"
 	// eventRenewal is the time after which an Event is repeated, because the API server deletes it after an hour.
 	eventRenewal = 50 * time.Minute
@@ -79,9 +78,6 @@ func noticesFor(v VolumeStatus) []notice {
 	if len(v.Differences) > 0 {
 		notices = append(notices,
 			notice{differsReason, "This standby PVC isn't up to date: " + strings.Join(v.Differences, "; ")})
-	}
-	if v.GroupAdvice != "" {
-		notices = append(notices, notice{noGroupReason, "This PVC isn't in a consistency group, but " + v.GroupAdvice})
 	}
 	return notices
 }

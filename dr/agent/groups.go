@@ -3,13 +3,17 @@ package agent
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -21,8 +25,12 @@ type consistencyGroup struct {
 	members []volume.Location
 	volumes []*agentVolume
 	// refusal is why this cluster can't take sets until somebody acts, and skipped why it hasn't taken or can't
-	// keep the last one.
+	// recognize the last one.
 	refusal, skipped error
+	// replacesSchedule is true if this cluster takes sets instead of scheduled snapshots.
+	replacesSchedule bool
+	// newestSet is the time of the newest set that all copies in this cluster hold, or zero.
+	newestSet time.Time
 }
 
 // findGroups gives each volume its group, and hands the groups that are primary here to TakeSets.
@@ -34,25 +42,30 @@ func (r *round) findGroups(ctx context.Context) {
 		namespace, _ := r.reading.Local.Namespace(ctx, v.Key.Namespace)
 		byLocation[v.From.Location], v.annotation = v, namespace.Annotations[v1alpha1.ConsistencyGroupAnnotation]
 		inPeer := records.ImageIn(v.pool.PeerRecords, v.From.ImageName, v.From.Image.Mirroring.GlobalID)
-		if v.annotation != "" || inPeer.Group.Annotation != "" {
-			annotations[v.Key.Namespace] = append(annotations[v.Key.Namespace], v.annotation, inPeer.Group.Annotation)
-		}
+		annotations[v.Key.Namespace] = append(annotations[v.Key.Namespace], v.annotation, inPeer.Group.Annotation)
 	}
 	primary := map[string]primaryGroup{}
 	for namespace, values := range annotations {
-		if !values.IsOn() {
+		g := newGroup(group.Members(r.reading.Local, namespace), byLocation)
+		if !values.IsGroup(len(g.members)) {
 			continue
 		}
-		g := newGroup(group.Members(r.reading.Local, namespace), byLocation)
+		for _, v := range g.volumes {
+			v.group = g
+		}
 		sides := g.primarySides()
 		if len(sides) == 0 {
-			g.skipped = g.checkCopies()
+			g.skipped = cmp.Or(g.checkCopies(), g.readParts(ctx))
 			continue
 		}
-		if g.check(ctx, sides, r.Local); g.refusal == nil && g.skipped == nil {
-			primary[namespace] = newPrimaryGroup(sides)
-			g.skipped = r.sets.lastError(namespace)
+		if g.check(ctx, sides, values); g.refusal != nil || g.skipped != nil {
+			continue
 		}
+		primary[namespace] = g.describePrimary(ctx, r.now)
+		progress := r.sets.progressOf(namespace)
+		// While the sets keep failing, copies that don't fit together are better than old ones.
+		isFailing := progress.err != nil && r.now.Sub(progress.failingSince) >= group.Interval(sides).Duration()
+		g.skipped, g.replacesSchedule = progress.err, !isFailing
 	}
 	r.sets.replaceGroups(primary)
 }
@@ -64,10 +77,10 @@ func newGroup(members []*volume.Side, byLocation map[volume.Location]*agentVolum
 		case v == nil:
 			g.members = append(g.members, member.Location)
 			g.refusal = obstacle.Refuse("PVC %s is in pool %s, which isn't one of the volume agent's pools. Add that "+
-				"pool to the agents, or move the PVC to another namespace", member.Claim.Name, member.PoolName)
+				"pool to the agents, or move the PVC to another namespace. %s", member.Claim.Name, member.PoolName,
+				group.OptOut)
 		case v.Release == nil:
 			g.members, g.volumes = append(g.members, member.Location), append(g.volumes, v)
-			v.group = g
 		}
 	}
 	return g
@@ -82,34 +95,101 @@ func (g *consistencyGroup) primarySides() []*volume.Side {
 }
 
 // check finds out whether this cluster can take sets of the group.
-func (g *consistencyGroup) check(ctx context.Context, primary []*volume.Side, local rbd.Caller) {
+func (g *consistencyGroup) check(ctx context.Context, primary []*volume.Side, annotations group.Annotations) {
 	for _, v := range g.volumes {
 		// That is normal in the middle of a failover.
 		if v.role != PrimaryRole || v.From.Image.Phase() != rbd.Primary {
-			g.skipped = obstacle.Refuse("PVC %s has no writable primary image in this cluster, and a set needs all "+
-				"volumes of the group", v.Key.Name)
+			g.skipped = notPrimaryError(v.Key.Name)
+			return
+		}
+		if g.skipped = v.seen.Sites[0].WayErr; g.skipped != nil {
 			return
 		}
 	}
-	if g.refusal == nil {
-		g.refusal = cmp.Or(group.CheckMembers(primary), g.checkRemapped())
-	}
-	canTake, err := rbd.CanTakeSets(ctx, local)
-	if g.refusal == nil && err == nil && !canTake {
-		g.refusal = obstacle.Refuse("the Ceph library of the volume agent can't make writes wait. Give the agent an " +
-			"image with Ceph 19.2.4, 20.2.1 or later")
+	if err := observe.CheckCanTakeSet(ctx, primary, annotations); obstacle.IsRefused(err) {
+		g.refusal = cmp.Or(g.refusal, err)
+	} else {
+		g.skipped = err
 	}
 }
 
-// checkRemapped names a member whose old mapping can ignore the lock with which a set makes writes wait.
-func (g *consistencyGroup) checkRemapped() error {
-	for _, v := range g.volumes {
-		if v.seen.Sites[0].Remap.AwaitsRestart() {
-			return obstacle.Refuse("PVC %s was mapped before it got the settings that mirroring needs. Restart its "+
-				"application as its status says", v.Key.Name)
+func notPrimaryError(claim string) error {
+	return obstacle.Refuse("PVC %s has no writable primary image in this cluster, and a set needs all volumes of the "+
+		"group", claim)
+}
+
+// describePrimary returns what TakeSets needs to know about a group whose volumes are all primary.
+func (g *consistencyGroup) describePrimary(ctx context.Context, now time.Time) primaryGroup {
+	described := primaryGroup{
+		namespace: g.volumes[0].Key.Namespace, interval: group.Interval(g.primarySides()), seenAt: now,
+		hasFallback: true,
+	}
+	for i, v := range g.volumes {
+		s, standby := v.From, v.standby()
+		side := volume.Side{Location: s.Location, Image: s.Image}
+		side.PV, side.Claim = s.PV.DeepCopy(), s.Claim.DeepCopy()
+		described.members = append(described.members, primaryMember{side, standby.IsRead && !v.hasCompleteCopy()})
+
+		// A record that can't be read only leads to an attempt, which reports that.
+		last, _ := observe.LastSet(ctx, s)
+		if i == 0 || last.Set.Before(described.lastSet) {
+			described.lastSet = last.Set
 		}
+		hasRestarted := standby.MirrorRestarted.After(last.Set) && standby.MirrorRestarted.Before(now)
+		isAtSet := group.Member{Image: s.Image, Last: last}.IsAtSet()
+		described.hasLostSet = described.hasLostSet || hasRestarted || !isAtSet
+		schedule := v.seen.Sites[0].Schedule
+		described.hasFallback = described.hasFallback && schedule != nil && schedule.IsFallback()
+	}
+	return described
+}
+
+// readParts finds the sets that the copies hold.
+func (g *consistencyGroup) readParts(ctx context.Context) error {
+	var held [][]time.Time
+	times := map[time.Time]time.Time{}
+	for _, v := range g.volumes {
+		var err error
+		if v.parts, err = observe.Parts(ctx, v.From, v.From.Image); err != nil {
+			return err
+		}
+		var sets []time.Time
+		for _, part := range v.parts {
+			sets, times[part.Set] = append(sets, part.Set), part.Time
+		}
+		held = append(held, sets)
+	}
+	if len(held) == len(g.members) {
+		g.newestSet = times[group.NewestCommon(held)]
 	}
 	return nil
+}
+
+// restoreSchedules gives an ordinary schedule to each primary image that no longer gets sets, and removes the record
+// of its last set when a later round finds that done.
+func (r *round) restoreSchedules(ctx context.Context) error {
+	var errs []error
+	for _, v := range r.volumes {
+		schedule := v.seen.Sites[0].Schedule
+		if v.role != PrimaryRole || schedule == nil || v.group != nil && v.group.replacesSchedule {
+			continue
+		}
+		last, err := observe.LastSet(ctx, v.From)
+		if !schedule.IsFallback() && (last.Set.IsZero() || v.group != nil) {
+			errs = append(errs, err)
+			continue
+		}
+		err = r.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
+			if schedule.IsFallback() {
+				return change.EnsureSchedule(ctx, runner, v.From, v.From.Interval())
+			}
+			return change.ForgetSets(ctx, runner, v.From)
+		})
+		if !obstacle.IsPending(err) {
+			errs = append(errs, volume.FailureOf(v.From, err))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // checkCopies names a member that can't get its part of a set in the standby cluster.
@@ -133,7 +213,7 @@ func (v *agentVolume) groupRecord(newestSet, now time.Time) records.Group {
 	default:
 		last := records.ImageIn(v.pool.Records, v.From.ImageName, v.From.Image.Mirroring.GlobalID).Group
 		record.NewestSet, record.Since, record.Skipped = newestSet, last.Since, messageOf(v.group.skipped)
-		if hasLostSet := newestSet.IsZero() && !last.NewestSet.IsZero(); hasLostSet || last.Since.IsZero() {
+		if hasLostSet := newestSet.Before(last.NewestSet); hasLostSet || last.Since.IsZero() {
 			record.Since = now.UTC().Truncate(time.Second)
 		}
 	}

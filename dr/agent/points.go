@@ -19,7 +19,7 @@ func (r *round) keepPoints(ctx context.Context) error {
 		if pool.Err == nil {
 			pools = append(pools, pool.Local)
 		}
-		peerImages[pool], peerSets[pool] = map[string]rbd.Image{}, records.Sets.All(pool.PeerRecords)
+		peerImages[pool], peerSets[pool] = map[string]rbd.Image{}, nil
 		for name, entry := range pool.PeerImages() {
 			peerImages[pool][name] = entry.Image
 		}

@@ -87,10 +87,6 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 		if isMirrored := v.role != NoRole || hasLostCopy; isMirrored && v.pool == pool {
 			records.Images.Set(wanted, v.From.ImageName, v.record())
 		}
-		// TakeSets writes this record, so the round only ever removes it.
-		if key := records.Sets.Prefix + v.Key.Namespace; v.group != nil && v.role == PrimaryRole {
-			wanted[key] = pool.Records[key]
-		}
 		if v.From.HasClaim() && v.isMissingInPeer() {
 			claim := records.ClaimOf(v.From)
 			if v.role == NoRole {

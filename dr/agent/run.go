@@ -83,9 +83,11 @@ func (o *options) work(
 	})
 	background.Go(func() {
 		wait.UntilWithContext(ctx, func(ctx context.Context) {
-			if err := agent.TakeSets(ctx, time.Now()); err != nil {
-				log.Warn("a consistency group hasn't got its set", "error", err)
-			}
+			background.Go(func() {
+				if err := agent.TakeSets(ctx, time.Now()); err != nil {
+					log.Warn("a consistency group hasn't got its set", "error", err)
+				}
+			})
 		}, time.Second)
 	})
 	background.Go(func() {

@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -19,110 +18,41 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-const (
-	// maxConcurrentSets limits the groups that get a set at the same time. Each volume needs a thread of the script.
-	maxConcurrentSets = 4
-	// announcedSets is the number of sets that a group's record has, so that a slow transfer still finds its own.
-	announcedSets = 3
-)
+// maxConcurrentSets limits the groups that get a set at the same time. Each volume needs a thread of the script.
+const maxConcurrentSets = 8
 
-// primaryGroup is a consistency group of which this cluster takes sets. It shares no object with a round.
-type primaryGroup struct {
-	interval rbd.Interval
-	members  []volume.Side
-}
-
-func newPrimaryGroup(sides []*volume.Side) primaryGroup {
-	g := primaryGroup{interval: sides[0].Interval()}
-	for _, s := range sides {
-		member := volume.Side{Location: s.Location, Image: s.Image}
-		member.PV, member.Claim = s.PV.DeepCopy(), s.Claim.DeepCopy()
-		g.members = append(g.members, member)
-	}
-	return g
-}
-
-// setQueue is what the rounds and TakeSets share, by namespace. The zero value is ready to use.
-type setQueue struct {
-	mu       sync.Mutex
-	groups   map[string]primaryGroup
-	attempts map[string]setAttempt
-}
-
-// setAttempt is the last attempt to take a set. before is the time of the scheduled snapshot that it was for.
-type setAttempt struct {
-	before time.Time
-	err    error
-}
-
-func (q *setQueue) replaceGroups(groups map[string]primaryGroup) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.groups = groups
-	maps.DeleteFunc(q.attempts, func(namespace string, _ setAttempt) bool { return groups[namespace].members == nil })
-}
-
-func (q *setQueue) lastError(namespace string) error {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.attempts[namespace].err
-}
-
-// due returns the groups that need a set now.
-func (q *setQueue) due(now time.Time) map[string]primaryGroup {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	due := map[string]primaryGroup{}
-	for namespace, g := range q.groups {
-		if before, isDue := group.Due(g.interval, now); isDue && !before.Equal(q.attempts[namespace].before) {
-			due[namespace] = g
-		}
-	}
-	return due
-}
-
-func (q *setQueue) note(namespace string, attempt setAttempt) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if q.attempts == nil {
-		q.attempts = map[string]setAttempt{}
-	}
-	q.attempts[namespace] = attempt
-}
-
-// TakeSets takes a set of each consistency group for which one is due at the given time, and returns why any of them
-// were given up. A set is only due for some seconds, so call it every second. Each group gets one attempt in each
-// interval, because an attempt makes the application wait.
+// TakeSets makes one attempt for each consistency group whose set is due at the given time, and returns the failures
+// that are new. Call it every second. It may run concurrently with itself, so that a slow group doesn't hold up others.
 func (a *Agent) TakeSets(ctx context.Context, now time.Time) error {
-	var errs []error
-	var running errgroup.Group
-	running.SetLimit(maxConcurrentSets)
-	due := a.sets.due(now)
-	for namespace, g := range due {
-		running.Go(func() error {
-			before, _ := group.Due(g.interval, now)
-			a.sets.note(namespace, setAttempt{before, a.takeSet(ctx, namespace, g)})
-			return nil
+	due := a.sets.begin(now)
+	errs := make([]error, len(due))
+	var running sync.WaitGroup
+	for i, g := range due {
+		a.sets.slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-a.sets.slots }()
+			p := a.sets.progressOf(g.namespace)
+			err := a.attemptSet(ctx, g, &p, now)
+			if err != nil && messageOf(err) != messageOf(p.err) {
+				errs[i] = fmt.Errorf("namespace %s: %w", g.namespace, err)
+			}
+			a.sets.end(g.namespace, p, err)
 		})
 	}
-	_ = running.Wait()
-	for namespace := range due {
-		if err := a.sets.lastError(namespace); err != nil {
-			errs = append(errs, fmt.Errorf("namespace %s: %w", namespace, err))
-		}
-	}
+	running.Wait()
 	return errors.Join(errs...)
 }
 
-func (a *Agent) takeSet(ctx context.Context, namespace string, g primaryGroup) error {
-	local, peer := a.newClusters()
-	var sides []*volume.Side
-	var members []rbd.SetMember
-	for _, s := range g.members {
-		s.Cluster, s.Volume.Cluster = local, local.Inventory
-		v := &volume.Volume{From: &s, To: peer.EmptySide()}
-		v.Identify(client.ObjectKeyFromObject(s.Claim), "namespace "+namespace)
-		sides, members = append(sides, &s), append(members, rbd.SetMember{Pool: s.PoolName, Image: s.ImageName})
+// attemptSet takes a set unless a member holds it up, and notes in p what it has done.
+func (a *Agent) attemptSet(ctx context.Context, g primaryGroup, p *setProgress, now time.Time) error {
+	sides := a.sidesOf(g)
+	isHeldUp, lastSet, err := readMembers(ctx, g, sides, p.due)
+	if err != nil {
+		return err
+	}
+	needsNudge := g.hasFallback && !group.IsUrgent(g.interval) && now.Sub(p.nudged) >= g.interval.Duration()/2
+	if isHeldUp && !needsNudge {
+		return nil
 	}
 	if _, err := observe.CheckNodesReady(ctx, sides[0], sides[1:]...); err != nil {
 		return fmt.Errorf("the last set was given up because of one of the volumes: %w", err)
@@ -131,35 +61,60 @@ func (a *Agent) takeSet(ctx context.Context, namespace string, g primaryGroup) e
 		if err := r.LockOnDemand(ctx, sides...); err != nil {
 			return fmt.Errorf("the last set was given up because of one of the volumes: %w", err)
 		}
-		return r.Change(ctx, sides[0], "take a set of snapshots", func() error {
-			taken, err := rbd.TakeSet(ctx, a.Local, members)
-			if err != nil {
+		if needsNudge {
+			// Until this has worked, the mgr can take a snapshot earlier than the label of the set would say.
+			if err := change.PostponeSchedules(ctx, r, sides, g.interval, lastSet); err != nil {
 				return err
 			}
-			return announce(ctx, namespace, sides, taken)
-		})
-	})
-}
-
-// announce adds a set to the records in the pools of its volumes.
-func announce(ctx context.Context, namespace string, sides []*volume.Side, taken rbd.TakenSet) error {
-	pools := map[string]*volume.Side{}
-	snapshots := map[string]map[string]rbd.SetSnapshot{}
-	for i, s := range sides {
-		if pools[s.PoolName] == nil {
-			pools[s.PoolName], snapshots[s.PoolName] = s, map[string]rbd.SetSnapshot{}
+			p.nudged = now
 		}
-		snapshots[s.PoolName][s.ImageName] = taken.Snapshots[i]
-	}
-	for name, pool := range pools {
-		sets, _, err := records.Sets.Get(ctx, pool, namespace)
+		if isHeldUp {
+			return nil
+		}
+		p.served, p.due = now, time.Time{}
+		taken, err := change.TakeSet(ctx, r, sides, g.interval)
 		if err != nil {
 			return err
 		}
-		sets = append(sets, records.Set{Time: time.Unix(taken.Time, 0).UTC(), Snapshots: snapshots[name]})
-		if err := records.Sets.Put(ctx, pool, namespace, sets[max(0, len(sets)-announcedSets):]); err != nil {
-			return err
+		return change.PostponeSchedules(ctx, r, sides, g.interval, taken.Set)
+	})
+}
+
+func (a *Agent) sidesOf(g primaryGroup) []*volume.Side {
+	local, peer := a.newClusters()
+	var sides []*volume.Side
+	for _, member := range g.members {
+		s := member.side
+		s.Cluster, s.Volume.Cluster = local, local.Inventory
+		v := &volume.Volume{From: &s, To: peer.EmptySide()}
+		v.Identify(client.ObjectKeyFromObject(s.Claim), "namespace "+g.namespace)
+		sides = append(sides, &s)
+	}
+	return sides
+}
+
+// readMembers reads the images until it finds one that holds up the set, and returns the time of the last set.
+func readMembers(
+	ctx context.Context, g primaryGroup, sides []*volume.Side, due time.Time,
+) (isHeldUp bool, lastSet time.Time, err error) {
+	for i, s := range sides {
+		if err := observe.Refresh(ctx, s); err != nil {
+			return false, lastSet, err
+		}
+		if s.Image.Phase() != rbd.Primary {
+			return false, lastSet, notPrimaryError(s.Claim.Name)
+		}
+		last, _, err := records.LastSets.Get(ctx, s, s.ImageName)
+		if err != nil {
+			return false, lastSet, err
+		}
+		if i == 0 {
+			lastSet = last.Set
+		}
+		member := group.Member{Image: s.Image, Last: last, IsNew: g.members[i].isNew}
+		if member.HoldsUp(g.interval, due, time.Now()) {
+			return true, lastSet, nil
 		}
 	}
-	return nil
+	return false, lastSet, nil
 }

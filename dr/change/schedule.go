@@ -11,7 +11,8 @@ import (
 )
 
 // EnsureSchedule makes Ceph take a snapshot of a primary image at the interval. Ceph doesn't mirror schedules, so this
-// is also needed after each promotion. It only changes the image's own schedule, never that of its pool.
+// is also needed after each promotion. It only changes the image's own schedule, never that of its pool. It
+// also replaces the fallback of a consistency group, until the volume agent takes the next set.
 func EnsureSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rbd.Interval) error {
 	current, err := observe.Schedule(ctx, s)
 	if err != nil {
@@ -19,7 +20,7 @@ func EnsureSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rb
 	}
 	// Ceph 21 runs such a schedule at a different time for each image, also if the image has inherited it.
 	lacksStart := func(item rbd.ScheduleItem) bool { return item.StartTime == "" }
-	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) {
+	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) && !current.IsFallback() {
 		return nil
 	}
 	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
@@ -36,13 +37,14 @@ func AddSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rbd.I
 }
 
 // RemoveSchedules removes the items of the image's own schedule, except for those that have a start time and the
-// interval to keep, which can be zero.
+// interval to keep, which can be zero. It never keeps a fallback.
 func RemoveSchedules(
 	ctx context.Context, r *run.Runner, s *volume.Side, current rbd.Schedule, keep rbd.Interval,
 ) error {
 	for _, item := range current.Items {
 		isInherited := current.Image != s.ImageName
-		isKept := item.Every() == keep && item.StartTime != ""
+		isFallback := current.IsFallback() && item.MayBeFallback()
+		isKept := item.Every() == keep && item.StartTime != "" && !isFallback
 		if isInherited || isKept {
 			continue
 		}

@@ -43,6 +43,9 @@ func (w *World) StartAgents() *Agents {
 		s.Add(&corev1.Namespace{
 			Name: "shop", Labels: map[string]string{v1alpha1.ProtectLabel: "true"},
 		}, GuardPolicy(), s.GuardBinding())
+		if !w.hasGroups.Load() {
+			s.AskForGroup("false")
+		}
 	}
 	a := &Agents{World: w, Period: 30 * time.Second}
 	if w.Model == nil {
@@ -160,12 +163,14 @@ func (s *Site) EditNamespace(change func(*corev1.Namespace)) {
 func WithoutLabels(namespace *corev1.Namespace) { namespace.Labels = nil }
 
 // RestartMirrorPod lets the pod of west's rbd-mirror show that its container has just started.
-func (w *World) RestartMirrorPod() {
-	pod := Get(w.West, &corev1.Pod{Namespace: "rook-west", Name: "mirror"})
+func (w *World) RestartMirrorPod() { w.West.restartMirrorPod() }
+
+func (s *Site) restartMirrorPod() {
+	pod := s.MirrorPod()
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{
 		{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}},
 	}
-	require.NoError(w.T, w.West.Admin.Status().Update(w.T.Context(), pod))
+	require.NoError(s.T, s.Admin.Status().Update(s.T.Context(), pod))
 }
 
 // GuardPolicy and GuardBinding have the fields of the agent's manifests that the status reads.

@@ -90,7 +90,7 @@ func (w *World) Command(names ...string) *Command {
 			c.printed.WriteString(line + "\n")
 		},
 	}
-	return c
+	return c.Accepting()
 }
 
 // Everywhere is --all-namespaces.
@@ -104,7 +104,9 @@ func (c *Command) WithReleased(choice failover.ReleasedChoice) *Command {
 
 // Accepting is --accept.
 func (c *Command) Accepting(kinds ...volume.DoubtKind) *Command {
-	c.AcceptedDoubts = kinds
+	if c.AcceptedDoubts = kinds; !c.hasGroups.Load() {
+		c.AcceptedDoubts = append(slices.Clone(kinds), volume.NoSetDoubt)
+	}
 	return c
 }
 
@@ -288,7 +290,12 @@ func (s *Site) clientFor(c *Command) client.Client {
 		},
 		Delete: func(ctx context.Context, to api, o client.Object, opts ...client.DeleteOption) error {
 			if _, isPod := o.(*corev1.Pod); isPod {
-				return write("delete", o, func() error { return s.RestartMirror(ctx) })
+				return write("delete", o, func() error {
+					if c.hasGroups.Load() {
+						s.restartMirrorPod()
+					}
+					return s.RestartMirror(ctx)
+				})
 			}
 			return write("delete", o, func() error { return to.Delete(ctx, o, opts...) })
 		},

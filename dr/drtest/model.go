@@ -74,6 +74,8 @@ type ModelSite struct {
 	Mons       []string
 	// HasOldLibrary is true if the script can't take sets.
 	HasOldLibrary bool
+	// LeavesLabels is true if a set leaves its labels behind, as it does if the agent is killed.
+	LeavesLabels bool
 }
 
 // ModelObject is one RADOS object of an image in the model.
@@ -93,7 +95,9 @@ type ModelImage struct {
 	Head     []ModelObject
 	Contents map[uint64][]ModelObject
 	Metadata map[string]string
-	saved    *rbd.Saved
+	// labels has the label that each mirror snapshot was taken with, by its ID.
+	labels map[uint64]string
+	saved  *rbd.Saved
 	// parent is the image of which the model has made this clone, and descendants are the clones that a test pretends.
 	parent      *ModelImage
 	Descendants []string
@@ -103,6 +107,10 @@ type ModelImage struct {
 	// isOpen is true while the mirror daemon has the image open, and HasClient while another client has.
 	isOpen, HasClient bool
 	NeedsResync       bool
+	// isStalled is true if its transfers stop halfway.
+	isStalled bool
+	// received is the ID of the newest snapshot that the peer has received.
+	received uint64
 	// copied is the number of objects that the current copy has visited, and began its start.
 	copied int
 	Began  int64
@@ -183,8 +191,7 @@ func (m *Model) TakeDueSnapshots() {
 	}
 	for _, s := range []*ModelSite{m.East, m.West} {
 		for name, i := range s.Images {
-			every := rbd.ScheduleFor(s.Schedules, "pool", name).Interval().Duration()
-			if i.IsPrimary() && every > 0 && time.Since(rbd.ParseTime(i.Newest().Timestamp)) > every {
+			if i.IsPrimary() && isScheduleDue(rbd.ScheduleFor(s.Schedules, "pool", name), i.Newest()) {
 				s.Snapshot(i, "primary", "primary")
 			}
 		}
@@ -264,6 +271,7 @@ func (m *Model) object(label string) ModelObject {
 // Create adds an empty image with this number of objects.
 func (s *ModelSite) Create(name string, objects int) *ModelImage {
 	i := &ModelImage{name: name, Contents: map[uint64][]ModelObject{}, Metadata: map[string]string{}}
+	i.labels = map[uint64]string{}
 	i.ID, i.Created = strconv.FormatUint(s.next(), 10), time.Now().UTC().Format(time.ANSIC)
 	i.Period, i.StripeCount = ObjectSize, 1
 	i.mapState = rbd.ValidMap
@@ -285,21 +293,8 @@ func (s *ModelSite) Snapshot(i *ModelImage, kind, state string) *rbd.Snapshot {
 	taken.Namespace.Complete = true
 	i.Snapshots = append(i.Snapshots, taken)
 	i.IsUnlinked = false
-	i.Contents[taken.ID] = slices.Clone(i.Head)
+	i.Contents[taken.ID], i.labels[taken.ID] = slices.Clone(i.Head), i.SetLabel
 	return &i.Snapshots[len(i.Snapshots)-1]
-}
-
-func (s *ModelSite) takeSet(members []rbd.SetMember) (rbd.TakenSet, error) {
-	taken := rbd.TakenSet{Time: time.Now().Add(s.ClockAhead).Unix()}
-	for _, member := range members {
-		i := s.open(member.Image)
-		if i == nil || !i.IsPrimary() {
-			return taken, ErrNoImage
-		}
-		id := s.Snapshot(i, "primary", "primary").ID
-		taken.Snapshots = append(taken.Snapshots, rbd.SetSnapshot{ID: id, Size: i.Size})
-	}
-	return taken, nil
 }
 
 func (s *ModelSite) setPrimary(i *ModelImage, isPrimary bool) {
@@ -421,6 +416,9 @@ func (s *ModelSite) copyObjects(local, remote *ModelImage) {
 		func(user rbd.UserSnapshot) bool { return user.ID > previous.ID })
 	old := append(slices.Clone(remote.Contents[start.ID]), make([]ModelObject, len(local.Head))...)
 	for budget := 2; local.copied < len(local.Head) && (budget > 0 || !s.isSlow); budget-- {
+		if local.isStalled && local.copied >= len(local.Head)/2 {
+			return
+		}
 		if wanted := remote.Contents[end.ID][local.copied]; wanted != old[local.copied] {
 			// Like rbd-mirror, this doesn't copy that an object was trimmed.
 			if wanted != (ModelObject{}) {
@@ -436,6 +434,7 @@ func (s *ModelSite) copyObjects(local, remote *ModelImage) {
 		return
 	}
 	local.receiveMetadata(remote)
+	local.SetLabel, remote.received = remote.labels[end.ID], end.ID
 	local.dataTime = rbd.ParseTime(end.Timestamp).Unix()
 	local.Snapshots = slices.DeleteFunc(local.Snapshots, func(o rbd.Snapshot) bool { return o.ID < incomplete.ID })
 	local.Snapshots[0].Namespace.Complete = true

@@ -162,6 +162,7 @@ func (s *ModelSite) describe(i *ModelImage) rbd.Image {
 	if i.IsMirrored() && !i.IsPrimary() {
 		found.Report = s.reportOf(i)
 	}
+	found.IsAwaited = i.IsPrimary() && len(i.Snapshots) > 1 && i.received < i.Newest().ID
 	if i.IsHalfCopied() {
 		found.Progress = uint64(i.copied)
 	}
@@ -239,6 +240,8 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return !s.HasOldLibrary, nil
 	case "take_set":
 		return s.takeSet(args[0].([]rbd.SetMember))
+	case "set_fallback":
+		s.setFallback(args[0].([]rbd.ScheduledImage), args[1].(rbd.ScheduleItem))
 	case "is_way_back_closed":
 		return s.IsClosed, nil
 	case "transport":
@@ -286,7 +289,7 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		versions := map[string]string{}
 		for name, i := range s.Images {
 			if i.IsMirrored() {
-				versions[name] = Encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.Metadata})
+				versions[name] = Encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.Metadata, i.received})
 			}
 		}
 		return versions, nil
@@ -359,6 +362,9 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		}
 		return clients, nil
 	case "mirror":
+		if i.IsPrimary() {
+			i.SetLabel = ""
+		}
 		return nil, s.change(args[0].(string), i, nil)
 	case "metadata":
 		return i.Metadata, nil

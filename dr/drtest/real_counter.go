@@ -12,10 +12,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
 
@@ -83,8 +83,9 @@ func (c Counter) InKernel(script string) string {
 	return out
 }
 
-// numbersIn returns the last number of each volume in a site, and checks that every block has what it had then.
-func (c Counter) numbersIn(s *Site) []int {
+// numbersIn returns the last number of each volume in a site. If isTrusted is true, it checks that every block has what
+// it had then.
+func (c Counter) numbersIn(s *Site, isTrusted bool) []int {
 	c.T.Helper()
 	numbers := make([]int, len(c.Names))
 	Together(c.T, c.Names, func(name string) {
@@ -97,7 +98,9 @@ func (c Counter) numbersIn(s *Site) []int {
 		for number := max(1, last-ObjectCount+1); number <= last; number++ {
 			want[number%ObjectCount] = strconv.Itoa(number)
 		}
-		RequireData(c.T, want, data, name)
+		if isTrusted {
+			RequireData(c.T, want, data, name)
+		}
 		numbers[slices.Index(c.Names, name)] = last
 	})
 	return numbers
@@ -124,16 +127,23 @@ func KeepRunning(do func()) (stop func()) {
 	})
 }
 
-// FailOverAndBack returns the numbers that a forced failover has given west, and how long it took. It then makes west
-// the standby again.
-func (c Counter) FailOverAndBack() (numbers []int, took time.Duration) {
+// CounterFailover is the result of a forced failover of a Counter's volumes.
+type CounterFailover struct {
+	Numbers []int
+	// HasSet is false if the command has named the doubt that there is no set.
+	HasSet bool
+}
+
+// FailOverAndBack returns what a forced failover has given west, and then makes west the standby again.
+func (c Counter) FailOverAndBack() CounterFailover {
 	c.T.Helper()
-	began := time.Now()
-	c.Command().Must(ForceWest)
-	took, numbers = time.Since(began), c.numbersIn(c.West)
+	command := c.Command()
+	command.Must(ForceWithoutSet)
+	result := CounterFailover{HasSet: !slices.Contains(command.Report.Results[0].Doubts, volume.NoSetDoubt)}
+	result.Numbers = c.numbersIn(c.West, result.HasSet)
 	require.Empty(c.T, c.InKernel("cat /run/errors"), "a write has failed")
 	require.NotEmpty(c.T, c.InKernel("pidof counter"))
 	c.Repair()
 	c.Command().Must(DeleteNewerWest)
-	return numbers, took
+	return result
 }

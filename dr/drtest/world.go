@@ -77,6 +77,9 @@ type World struct {
 	Model *Model
 
 	hasHadAgents atomic.Bool
+	// hasGroups is true if the test is about consistency groups. Otherwise, nothing takes sets, so the namespace shop
+	// opts out when it gets agents, and commands accept that a group has no set.
+	hasGroups atomic.Bool
 }
 
 // Site is one Kubernetes cluster with its Ceph. Its methods fail the test on an error.

@@ -260,22 +260,22 @@ func TestSetIsDoubtedAfterARepairThatNoAgentHasSeen(t *testing.T) {
 	t.Parallel()
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		g := w.WithGroup("a", "b")
-		g.Interval("one")
+		g.NextSet("one")
 		w.Spoil("a")
-		require.NoError(t, g.TakeSet())
-		g.MirrorAll("a", "b")
-		g.Round()
-		time.Sleep(time.Second)
+		g.MustTakeSet()
+		g.AwaitCopies("a", "b")
 		w.Command().Must(drtest.VerifyWith(verify.Options{Repair: true}))
 		w.Disaster()
-		_ = w.Command().RequireDoubt(drtest.ForceWest, volume.DamagedDoubt, "a")
+		_ = w.Command().RequireDoubt(drtest.ForceWest, volume.NoSetDoubt, "a", "b")
 	})
 }
 
 func TestGroupGetsItsSetInARecreatedNamespace(t *testing.T) {
 	t.Parallel()
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		set, _ := w.WithGroup("a", "b").Interval("one")
+		g := w.WithGroup("a", "b")
+		set := g.NextSet("one")
+		g.StallSet("two")
 		w.Disaster()
 		w.West.Remove(drtest.ClaimNamed("a"), drtest.ClaimNamed("b"), drtest.VolumeNamed("a"), drtest.VolumeNamed("b"),
 			&corev1.Namespace{Name: "shop"})
@@ -287,11 +287,10 @@ func TestGroupGetsItsSetInARecreatedNamespace(t *testing.T) {
 	})
 }
 
-func TestGroupThatOnlyTheFirstClusterKnowsIsDoubted(t *testing.T) {
+func TestGroupIsDoubtedWithoutAnyAgent(t *testing.T) {
 	t.Parallel()
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		w.WithProtected("a", "b").StartAgents()
-		w.East.AskForGroup("true")
+	drtest.WithModel(t, func(_ *testing.T, w *drtest.World) {
+		w.WithDefaults().WithProtected("a", "b").Disaster()
 		_ = w.Command().RequireDoubt(drtest.ForceWest, volume.NoSetDoubt, "a", "b")
 	})
 }

@@ -176,7 +176,7 @@ func (f *forcedFailover) awaitReports(ctx context.Context, promotions []*promoti
 // expectsReport returns whether the next report of rbd-mirror should replace the upper bound for the time of the copy
 // with an exact time.
 func (t *promotion) expectsReport() bool {
-	if !t.isCopy() || t.Image.Report.State != rbd.Replaying {
+	if !t.isCopy() || t.Image.Report.State != rbd.Replaying || !t.Newest.Set.IsZero() {
 		return false
 	}
 	at := t.TimeOfCopy()
@@ -186,7 +186,7 @@ func (t *promotion) expectsReport() bool {
 // checkSetFits opens the points of a group's set, and adds the space that they can need to the demands of each Ceph
 // cluster, unless that doesn't fit. It goes by the sizes that the agent has recorded, because measuring takes long.
 func checkSetFits(ctx context.Context, group []*promotion, demands map[string]volume.Demands) error {
-	changing := volume.Filter(group, func(t *promotion) bool { return t.choice.GoesBack() })
+	changing := volume.Filter(group, func(t *promotion) bool { return t.choice.GoesBack() && !t.choice.IsInCopy })
 	if len(changing) == 0 {
 		return nil
 	}

@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -28,12 +27,7 @@ func (f *forcedFailover) showAndConfirm(ctx context.Context, promotions []*promo
 	for _, refusal := range volume.SplitErrors(f.Report().Err()) {
 		f.PrintLike("refusal", refusal.Error())
 	}
-	for _, t := range promotions {
-		if t.choice.IsDefault {
-			f.Inform("Namespace %s is a consistency group, and gets the set of %s.", t.Owner.Key.Namespace,
-				rbd.DataTime{Time: f.timeOfSet(t)})
-		}
-	}
+	f.showSets(promotions)
 	for _, t := range promotions {
 		f.show(t)
 	}
@@ -221,8 +215,12 @@ func (f *forcedFailover) showVerification(t *promotion) {
 	}
 }
 
-// timeOfSet returns the time of the set that a volume gets a part of. The parts can differ if a clock is ahead.
-func (f *forcedFailover) timeOfSet(t *promotion) time.Time {
-	i := slices.IndexFunc(f.namespaces, func(n *state.Namespace) bool { return n.Name == t.Owner.Key.Namespace })
-	return cmp.Or(f.namespaces[i].Kept.NewestComplete().Time, t.choice.Time.Time)
+// showSets names the set of each consistency group that gets one.
+func (f *forcedFailover) showSets(promotions []*promotion) {
+	getsSet := byNamespace(volume.Filter(promotions, func(t *promotion) bool { return t.choice.IsOfGroup }))
+	for _, n := range f.namespaces {
+		if _, at := n.NewestSet(); getsSet[n.Name] != nil {
+			f.Inform("Namespace %s is a consistency group, and gets the set of %s.", n.Name, rbd.DataTime{Time: at})
+		}
+	}
 }

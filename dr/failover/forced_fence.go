@@ -9,7 +9,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -89,10 +91,11 @@ func findHopeless(ctx context.Context, images []*volume.Side) map[string]blocker
 	return blockers
 }
 
-func (f *fence) hasRestarted(s *volume.Side) bool {
+// restartOf returns when the command has last restarted the daemon of a side, or zero.
+func (f *fence) restartOf(s *volume.Side) time.Time {
 	f.turn <- struct{}{}
 	defer func() { <-f.turn }()
-	return !f.restarted[s.RookNamespace].IsZero()
+	return f.restarted[s.RookNamespace]
 }
 
 // remove restarts and blocklists the daemons, but each at most once within promotionTimeout, however many promotions
@@ -104,15 +107,37 @@ func (f *fence) remove(ctx context.Context, blockers map[string]blocker) {
 		if time.Since(f.restarted[namespace]) < promotionTimeout {
 			continue
 		}
+		isFirst := f.restarted[namespace].IsZero()
 		f.restarted[namespace] = time.Now()
-		err := f.Change(ctx, b.image, "unblock the promotion by restarting rbd-mirror",
-			func() error { return b.image.RbdMirror().Kill(ctx) })
+		err := f.Change(ctx, b.image, "unblock the promotion by restarting rbd-mirror", func() error {
+			if isFirst {
+				f.recordRun(ctx, b.image)
+			}
+			return b.image.RbdMirror().Kill(ctx)
+		})
 		if addresses := sets.List(b.addresses); err == nil {
 			err = f.Change(ctx, b.image, "blocklist the old rbd-mirror at "+strings.Join(addresses, ", "),
 				func() error { return rbd.Blocklist(ctx, b.image.Pool().Call, addresses) })
 		}
 		if err != nil {
 			f.Warn("%v", err)
+		}
+	}
+}
+
+// recordRun notes in each pool of the side's Ceph cluster for how long its rbd-mirror has been running, so that the
+// restart doesn't cost the groups that fail over later their sets.
+func (f *fence) recordRun(ctx context.Context, s *volume.Side) {
+	for _, pool := range s.Cluster.Pools() {
+		if pool.RookNamespace != s.RookNamespace || !observe.HasSets(ctx, pool) {
+			continue
+		}
+		restarts, err := observe.ReadRestarts(ctx, pool)
+		if err == nil {
+			err = records.FencedRuns.Put(ctx, pool, "", records.MirrorRun{Started: restarts.Last, Ended: time.Now()})
+		}
+		if err != nil {
+			f.Warn("the consistency groups in pool %s that fail over later won't get their sets: %v", pool.PoolName, err)
 		}
 	}
 }

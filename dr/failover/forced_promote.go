@@ -140,7 +140,7 @@ func (f *forcedFailover) promote(ctx context.Context, t *promotion) error {
 		return nil
 	}
 	hasMoreData := t.Image.NewestNonOrphan() != t.plannedFrom
-	mayBeDamaged := hasMoreData && t.Newest.Source == state.HalfCopy && f.fence.hasRestarted(t.Side)
+	mayBeDamaged := hasMoreData && t.Newest.Source == state.HalfCopy && !f.fence.restartOf(t.Side).IsZero()
 	switch {
 	case mayBeDamaged && t.Image.ID == before.ID && !t.canTransferChangeSaved():
 		// A transfer that goes on after a restart can skip an object, so the volume keeps the data that was saved
@@ -171,13 +171,22 @@ func (t *promotion) canTransferChangeSaved() bool {
 func (f *forcedFailover) chooseAgain(ctx context.Context, t *promotion) error {
 	from, recovery := t.plannedFrom, t.Newest.Recovery
 	t.readPeer(ctx)
+	if t.choice.IsOfGroup {
+		t.Restarts, t.RestartsErr = observe.ReadRestarts(ctx, t.Side)
+		// The new pod may not have started yet.
+		if at := f.fence.restartOf(t.Side); at.After(t.Restarts.Last) {
+			t.Restarts.Last = at
+		}
+	}
 	if err := f.examine(ctx, t); err != nil {
 		return err
 	}
 	if t.plannedFrom == from && t.Newest.Recovery == recovery {
 		return nil
 	}
-	t.choice = t.choice.Renew(t.Listing)
+	if t.choice = t.choice.Renew(t.Listing); t.choice.Err != nil {
+		return t.choice.Err
+	}
 	f.showData(t)
 	return f.prepare(ctx, t)
 }

@@ -66,7 +66,7 @@ func (f *forcedFailover) recordPointTime(ctx context.Context, t *promotion) {
 	if record == nil {
 		record = &volume.FailoverRecord{At: time.Now().UTC().Truncate(time.Second), ImageID: t.Image.ID}
 	}
-	record.Data = t.choice.Time
+	record.Data, record.Set = t.choice.Time, t.choice.Set
 	t.volumeErr = change.WritePV(ctx, f.Runner, t.Side,
 		map[string]string{v1alpha1.ForcedFailoverAnnotation: pvc.Encode(record)})
 }
@@ -75,7 +75,7 @@ func (t *promotion) newRecord(now time.Time) volume.FailoverRecord {
 	complete, _ := t.Image.NewestComplete()
 	record := volume.FailoverRecord{
 		At: now.UTC().Truncate(time.Second), ImageID: t.Image.ID, Snapshot: complete.ID, Data: t.Newest.Time,
-		UnfinishedSnapshots: t.Newest.UnfinishedSnapshots, WasOutdated: t.isOutdated,
+		UnfinishedSnapshots: t.Newest.UnfinishedSnapshots, WasOutdated: t.isOutdated, Set: t.choice.Set,
 	}
 	if t.way() == state.Create {
 		record.ImageID, record.Snapshot, record.IsUndeleting = t.createdID, 0, true

@@ -262,9 +262,9 @@ func TestDisasterAfterARestoreDoesNotBringBackTheDiscardedSet(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		g := w.WithGroup("a", "b")
 		w.West.AskForPoints("24x1h")
-		good, _ := g.Interval("good")
+		good := g.NextSet("good")
 		at := time.Now().Add(-time.Second)
-		g.Interval("bad")
+		g.NextSet("bad")
 		w.Command().Must(drtest.RestoreAsOf(at))
 		w.East.RequireInstant(good, "the set")
 		w.Disaster()

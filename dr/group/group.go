@@ -1,10 +1,10 @@
 // Package group has the rules of consistency groups. A group is the protected volumes of one namespace, and a set is
 // their data at one instant. Nothing in this package sends a request.
 //
-// Shortly before each scheduled snapshot, the agent of the primary cluster takes a mirror snapshot of every member
-// while none of them can be written, and publishes their IDs. In the standby cluster, the copy of the scheduled
-// snapshot then holds that data, because snapshots lag by one transfer. Package points keeps it as one recovery point
-// for each member, and a forced failover goes back to those points.
+// In each interval, the agent of the primary cluster takes a labeled mirror snapshot of every member while none of them
+// can be written. These sets take the place of the scheduled snapshots, and the next one waits until all members have
+// received the last (taking.go). The copies in the standby cluster therefore always have a set in common (parts.go).
+// Package points keeps some of those as recovery points (sets.go).
 package group
 
 import (
@@ -33,11 +33,27 @@ const (
 // that a group goes on after a failover.
 type Annotations []string
 
-// IsOn returns whether the namespace is a group.
-func (a Annotations) IsOn() bool { return slices.Contains(a, on) && !a.IsOff() }
+// IsGroup returns whether a namespace with this number of protected volumes is a group. One volume has nothing to fit
+// together with.
+func (a Annotations) IsGroup(members int) bool { return members > 1 && !slices.Contains(a, off) }
 
-// IsOff returns whether an admin has decided that the namespace needs no group.
-func (a Annotations) IsOff() bool { return slices.Contains(a, off) }
+// MaxSize is the number of volumes above which a group needs an admin's consent, because a set would then make the
+// application wait for more than five seconds. make bench-groups measures that.
+const MaxSize = 30
+
+// OptOut ends a message about a namespace that can't get sets.
+const OptOut = "If its volumes needn't fit together after a disaster, annotate the namespace with " +
+	v1alpha1.ConsistencyGroupAnnotation + "=false"
+
+// CheckSize refuses a group that is too large, unless an admin has asked for it.
+func (a Annotations) CheckSize(members int) error {
+	if members <= MaxSize || slices.Contains(a, on) {
+		return nil
+	}
+	return obstacle.Refuse("the namespace has %d protected volumes, and a set of more than %d can make their writes "+
+		"wait for over five seconds. To accept that, annotate the namespace with %s=true. %s", members, MaxSize,
+		v1alpha1.ConsistencyGroupAnnotation, OptOut)
+}
 
 // CheckAnnotation refuses a value that is neither empty nor valid.
 func CheckAnnotation(value, namespace, cluster string) error {
@@ -64,34 +80,13 @@ func Members(cluster *volume.Inventory, namespace string) []*volume.Side {
 	return all[namespace]
 }
 
-// CheckMembers refuses primary volumes of which no set can be taken.
-func CheckMembers(members []*volume.Side) error {
+// Interval returns the time between two sets, which is the shortest interval of the members.
+func Interval(members []*volume.Side) (shortest rbd.Interval) {
 	for _, s := range members {
-		if !s.Image.HasLock() {
-			return obstacle.Refuse("the image of PVC %s lacks the feature %s: run volume protect", s.Claim.Name,
-				rbd.LockFeature)
-		}
-		if first := members[0]; s.Interval() != first.Interval() {
-			return obstacle.Refuse("PVC %s has a snapshot interval of %s, but PVC %s has %s. Give them the same "+
-				"annotation %s", first.Claim.Name, first.Interval(), s.Claim.Name, s.Interval(),
-				v1alpha1.SnapshotIntervalAnnotation)
-		}
+		shortest = rbd.Shortest(shortest, s.Interval())
 	}
-	return nil
+	return shortest
 }
 
 // MaxAge returns how much older than the present, or than the newest copies, a set may be.
 func MaxAge(interval time.Duration) time.Duration { return 3 * interval }
-
-// Due returns the time of the scheduled snapshot before which a set should be taken now, and false if none should.
-//
-// The set has to be finished 10 seconds before that snapshot, because the script then leaves the images to the mgr.
-// Taking it much earlier would cost data in a disaster, and leave the standby less time to keep the set before it.
-func Due(interval rbd.Interval, now time.Time) (time.Time, bool) {
-	const earliest, latest = 30 * time.Second, 10 * time.Second
-	// Schedules begin at rbd.CommonStartTime, which is the Unix epoch.
-	period := int64(interval.Duration().Seconds())
-	next := time.Unix((now.Unix()/period+1)*period, 0)
-	left := next.Sub(now)
-	return next, latest < left && left <= min(earliest, interval.Duration()/3)
-}

@@ -6,34 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 var noon = time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
-
-func TestSetIsDueShortlyBeforeTheScheduledSnapshot(t *testing.T) {
-	for name, c := range map[string]struct {
-		interval rbd.Interval
-		before   time.Duration
-		want     bool
-	}{
-		"too early":                      {5, 31 * time.Second, false},
-		"at the first moment":            {5, 30 * time.Second, true},
-		"at the last moment":             {5, 11 * time.Second, true},
-		"when it would wait for the mgr": {5, 10 * time.Second, false},
-		"before another minute":          {5, 80 * time.Second, false},
-		"too early for a short interval": {1, 21 * time.Second, false},
-		"with a short interval":          {1, 20 * time.Second, true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			next, isDue := Due(c.interval, noon.Add(-c.before))
-			require.Equal(t, c.want, isDue)
-			require.True(t, next.Equal(noon))
-		})
-	}
-}
 
 func TestWhichPointsFitTogether(t *testing.T) {
 	at := func(minute int) time.Time { return noon.Add(time.Duration(minute) * time.Minute) }

@@ -68,7 +68,7 @@ func PartsOf(i rbd.Image, namespace string, restarts Restarts) []Part {
 	}
 	// The snapshot of a first copy is empty, whatever the primary believes the standby to have had.
 	hasSetBefore := !before.IsZero() && rbd.ParseTime(i.Created).Before(before) && restarts.hasRunSince(before, last)
-	if !hasSetBefore {
+	if !hasSetBefore || len(i.UserSnapshots) > i.Label().UserSnapshots {
 		return []Part{part(received, rbd.Head)}
 	}
 	return []Part{part(before, complete.ID), part(received, rbd.Head)}
@@ -78,9 +78,9 @@ func PartsOf(i rbd.Image, namespace string, restarts Restarts) []Part {
 // zero unless the label of the copy proves it.
 func setsOf(i rbd.Image, complete rbd.Snapshot, namespace string) (received, before time.Time) {
 	label := i.Label()
-	// A label outlasts a forced promotion, and a clone inherits it.
-	isOwn := label.Namespace == namespace && label.GlobalID == i.Mirroring.GlobalID &&
-		label.MirrorUUID == complete.Namespace.PrimaryUUID
+	// A label outlasts a forced promotion, and a clone inherits it. A copy in the trash has no global ID.
+	isOfImage := label.GlobalID == i.Mirroring.GlobalID || i.Mirroring.GlobalID == ""
+	isOwn := isOfImage && label.Namespace == namespace && label.MirrorUUID == complete.Namespace.PrimaryUUID
 	switch source := complete.Namespace.PrimaryID; {
 	case !isOwn || i.IsPrimary() || !complete.IsCompleteCopy() || complete.IsDemotion():
 	case source == label.Previous:

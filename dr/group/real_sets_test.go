@@ -3,8 +3,10 @@
 package group_test
 
 import (
+	"context"
 	"flag"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -12,14 +14,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
-	"github.com/rook-clusterset/rook-clusterset/dr/points"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 var cuts = flag.Int("cuts", 0, "how often the test of a consistency group with a kernel client cuts the link")
 
-// snapshotLikeTheMgr takes a snapshot of each volume, ten at a time.
+// snapshotLikeTheMgr takes an ordinary snapshot of each volume, ten at a time.
 func snapshotLikeTheMgr(c drtest.Counter) {
 	slots := make(chan struct{}, 10)
 	drtest.Together(c.T, c.Names, func(name string) {
@@ -29,56 +30,68 @@ func snapshotLikeTheMgr(c drtest.Counter) {
 	})
 }
 
-// cutAtRandom lets the agents and the schedule run, and cuts the link at a random moment after west has a new set. It
-// returns a description of that moment.
-func cutAtRandom(c drtest.Counter, attempt int, hasSets bool) string {
+// cutAtRandom lets east take sets, and cuts the link at a random moment after west has received two. disturb can be
+// nil, and otherwise runs during a transfer before the cut. It returns a description of that moment.
+func cutAtRandom(c drtest.Counter, attempt int, disturb func()) string {
 	c.T.Helper()
-	began := time.Now()
-	setBegins := make(chan struct{})
-	stopSchedule := drtest.KeepRunning(func() {
-		select {
-		case setBegins <- struct{}{}:
-		default:
-		}
+	c.Round()
+	c.MustTakeSet()
+	c.MustTakeSet()
+	c.AwaitCopies(c.Names...)
+
+	moment, longest := "at any moment", 8*time.Second
+	switch {
+	case disturb != nil || attempt%3 == 1:
+		moment, longest = "on a slow link", 10*time.Second
+		require.NoError(c.T, c.Link.Slow(c.T.Context()))
+	case attempt%3 == 2:
+		moment, longest = "during a set", 2*time.Second
+	}
+	stopSets := drtest.KeepRunning(func() {
 		if err := c.TakeSet(); err != nil {
 			c.T.Log(err)
 		}
-		time.Sleep(time.Second)
-		snapshotLikeTheMgr(c)
-		time.Sleep(8 * time.Second)
+		time.Sleep(3 * time.Second)
 	})
-	defer stopSchedule()
-	stopRounds := drtest.KeepRunning(c.Round)
-	defer stopRounds()
-	c.World.Await("west has a new set", func() bool {
-		found, err := points.Read(c.T.Context(), c.West.SideOf(""))
-		require.NoError(c.T, err)
-		isNew := func(p records.Point) bool { return p.Set.After(began) }
-		return !hasSets || len(volume.Filter(found.Finished(), isNew)) >= len(c.Names)
-	})
-
-	moment, longest := "at any moment", 12*time.Second
-	switch attempt % 3 {
-	case 1:
-		moment, longest = "during a backlog", 15*time.Second
-		require.NoError(c.T, c.Link.Slow(c.T.Context()))
-		<-setBegins
-	case 2:
-		moment, longest = "during a set", 500*time.Millisecond
-		<-setBegins
+	defer stopSets()
+	if disturb != nil {
+		disturb()
 	}
 	time.Sleep(rand.N(longest))
 	require.NoError(c.T, c.Link.Cut(c.T.Context()))
-	stopRounds()
-	stopSchedule()
+	stopSets()
 	c.East.IsDown.Store(true)
-	halfCopied := 0
-	for _, name := range c.Names {
-		if c.West.Image(name).IsHalfCopied() {
-			halfCopied++
-		}
-	}
-	return fmt.Sprintf("%s, with %d half-copied volumes", moment, halfCopied)
+	halfCopied := volume.Filter(c.Names, func(name string) bool { return c.West.Image(name).IsHalfCopied() })
+	return fmt.Sprintf("%s, with %d half-copied volumes", moment, len(halfCopied))
+}
+
+func killMirror(c drtest.Counter) {
+	c.World.Await("a transfer is under way", func() bool { return c.West.Image(c.Names[0]).IsHalfCopied() })
+	require.NoError(c.T, c.West.RestartMirror(c.T.Context()))
+	c.RestartMirrorPod()
+	c.World.Await("rbd-mirror has opened the copies again", func() bool {
+		clients, err := c.West.Pool().Clients(c.T.Context(), drtest.ImageOf(c.Names[0]))
+		return err == nil && len(clients) > 0
+	})
+}
+
+// withOwnScript gives east's agent a process of its own for the script, whose ID is in /run/agent.pid.
+func withOwnScript(c drtest.Counter) {
+	c.OfEast.Local = rbd.NewSession(func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
+		wrapper := []string{"sh", "-c", `echo $$ >/run/agent.pid; exec "$@"`, "sh"}
+		return c.East.Ceph.(drtest.RealCeph).Stream(ctx, stdin, stdout, append(wrapper, command...)...)
+	}).Call
+}
+
+// killAgent kills that process while it has labeled an image. Its locks stay until the kernel breaks them.
+func killAgent(c drtest.Counter) {
+	const killer = `import os, rados, rbd, time
+with rados.Rados(conffile="") as cluster, rbd.Image(cluster.open_ioctx("pool"), "%s", read_only=True) as image:
+    while "rook-clusterset.io/set" not in dict(image.metadata_list()):
+        time.sleep(0.02)
+    os.kill(int(open("/run/agent.pid").read()), 9)`
+	_, err := c.East.Run(c.T.Context(), nil, "python3", "-c", fmt.Sprintf(killer, drtest.ImageOf(c.Names[0])))
+	require.NoError(c.T, err)
 }
 
 func TestForcedFailoverOfAGroupKeepsTheOrderOfTheKernelsWrites(t *testing.T) {
@@ -86,24 +99,39 @@ func TestForcedFailoverOfAGroupKeepsTheOrderOfTheKernelsWrites(t *testing.T) {
 		t.Skip("it takes long: run make e2e-groups")
 	}
 	c := drtest.StartRelease(t, drtest.CloningRelease()).WithCounter("1d")
-	c.Period = 2 * time.Second
-	last := 0
-	for attempt := range *cuts {
-		moment := cutAtRandom(c, attempt, true)
-		numbers, _ := c.FailOverAndBack()
-		t.Logf("cut %d, %s: %v", attempt+1, moment, numbers)
-		require.True(t, drtest.IsInOrder(numbers))
-		require.Greater(t, numbers[0], last)
-		last = numbers[0]
+	c.Period = 0
+	withOwnScript(c)
+	disturbances := make([]func(drtest.Counter), *cuts)
+	for i := range *cuts / 4 {
+		disturbances = append(disturbances, []func(drtest.Counter){killMirror, killAgent}[i%2])
 	}
+	last, withSet := 0, 0
+	for attempt, disturbance := range disturbances {
+		var disturb func()
+		if disturbance != nil {
+			disturb = func() { disturbance(c) }
+		}
+		moment := cutAtRandom(c, attempt, disturb)
+		result := c.FailOverAndBack()
+		t.Logf("cut %d, %s, after a kill: %t, with a set: %t: %v", attempt+1, moment, disturb != nil, result.HasSet,
+			result.Numbers)
+		require.True(t, result.HasSet || disturb != nil, "only a kill leaves a gap")
+		if result.HasSet {
+			withSet++
+			require.True(t, drtest.IsInOrder(result.Numbers))
+			require.Greater(t, result.Numbers[0], last)
+			last = result.Numbers[0]
+		}
+	}
+	t.Logf("%d of %d cuts had a set", withSet, len(disturbances))
 
-	c.East.AskForGroup("")
-	c.Settle()
 	for attempt := range 20 {
-		moment := cutAtRandom(c, attempt, false)
-		numbers, _ := c.FailOverAndBack()
-		t.Logf("without the annotation, cut %d, %s: %v", attempt+1, moment, numbers)
-		if !drtest.IsInOrder(numbers) {
+		snapshotLikeTheMgr(c)
+		c.AwaitCopies(c.Names...)
+		c.Disaster()
+		result := c.FailOverAndBack()
+		t.Logf("with ordinary snapshots, cut %d: %v", attempt+1, result.Numbers)
+		if require.False(t, result.HasSet); !drtest.IsInOrder(result.Numbers) {
 			return
 		}
 	}
@@ -146,8 +174,8 @@ func TestForcedFailoverOfAGroupSurvivesAKillWithRealCeph(t *testing.T) {
 		t.Run(write, func(t *testing.T) {
 			t.Parallel()
 			w := drtest.StartRelease(t, drtest.CloningRelease())
-			inSet, newest := w.WithGroup("a", "b").Interval("one")
-			drtest.HalfCopy(w)
+			_, inSet, newest := stalledGroup(w)
+			w.Disaster()
 			w.KillAfter("west: "+write, drtest.ForceWest)
 			killForcedFailoverOfGroup(w, 0, inSet, newest)
 		})

@@ -1,537 +1,24 @@
 package group_test
 
 import (
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
-	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-func TestStandbyKeepsOnlyTheNewestCompleteSet(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		require.Contains(t, w.Command().Status()["a"].Warnings[0], "still waiting for a complete set")
-		g.Interval("one")
-		second, _ := g.Interval("two")
-		requireOnly := func(want drtest.Instant) {
-			for name, data := range want {
-				require.Len(t, w.West.PointsOf(name), 1)
-				drtest.RequireData(t, data, w.West.ReadImage(w.West.PointsOf(name)[0].Image), name)
-			}
-		}
-		requireOnly(second)
-		shown := w.Command().Status()["a"]
-		require.Equal(t, status.Protected, shown.State)
-		require.Empty(t, shown.Warnings)
-		require.Equal(t, w.West.PointsOf("a")[0].Time, shown.Group.NewestSet)
-
-		// The transfer of b is late, and a has moved on by the time that it ends.
-		third := g.WriteAll("three")
-		require.NoError(t, g.TakeSet())
-		g.MirrorAll("a")
-		g.Round()
-		require.Len(t, w.West.PointsOf("a"), 2)
-		require.Equal(t, shown.Group.NewestSet, newestSet(g))
-		g.WriteAll("later")
-		g.MirrorAll("a", "b")
-		g.Round()
-		requireOnly(third)
-
-		w.East.AskForGroup("")
-		g.Settle()
-		require.Empty(t, w.West.PointsOf("a"))
-		require.Nil(t, w.Command().Status()["a"].Group)
-	})
-}
-
-func TestSetIsOnlyKeptIfItsSnapshotIsKnownToComeDirectlyBeforeTheCopy(t *testing.T) {
-	for name, c := range map[string]struct {
-		between   func(*drtest.Group)
-		isRemoved bool
-		wantKept  bool
-	}{
-		"the original has removed it":      {func(*drtest.Group) {}, true, true},
-		"another snapshot follows it":      {func(g *drtest.Group) { g.East.Snapshot("a") }, false, false},
-		"both snapshots have been removed": {func(g *drtest.Group) { g.East.Snapshot("a") }, true, false},
-		"a user snapshot comes between them": {func(g *drtest.Group) {
-			g.East.RBD("snap create pool/%s@s", drtest.ImageOf("a"))
-		}, false, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				g := w.WithGroup("a", "b")
-				// The model has one counter for all IDs, so nothing else may happen between the snapshots.
-				require.NoError(t, w.Link.Cut(t.Context()))
-				require.NoError(t, g.TakeSet())
-				c.between(g)
-				w.East.Snapshot("b")
-				w.East.Snapshot("a")
-				require.NoError(t, w.Link.Repair(t.Context()))
-				time.Sleep(time.Minute)
-				w.Model.Edit(func() {
-					if a := w.Model.East.Images[drtest.ImageOf("a")]; c.isRemoved {
-						a.Snapshots = a.Snapshots[len(a.Snapshots)-1:]
-					}
-				})
-				g.Round()
-				require.Equal(t, c.wantKept, !newestSet(g).IsZero())
-			})
-		})
-	}
-}
-
-func TestSetIsGivenUpInsteadOfRiskingAWrite(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		w.RunPod("b")
-		w.SetNodeReady(corev1.ConditionUnknown)
-		before := w.East.Image("a").Newest()
-		require.ErrorContains(t, g.TakeSet(), "node n1 in this cluster uses it and isn't Ready")
-		require.Equal(t, before, w.East.Image("a").Newest())
-
-		w.SetNodeReady(corev1.ConditionTrue)
-		g.Day--
-		require.NoError(t, g.TakeSet())
-		require.Equal(t, before, w.East.Image("a").Newest(), "an interval only gets one attempt")
-		require.NoError(t, g.TakeSet())
-		require.NotEqual(t, before, w.East.Image("a").Newest())
-	})
-}
-
-func TestGroupWithoutSetsIsAProblemForTheCommandAndBothAgents(t *testing.T) {
-	passTime := func(g *drtest.Group) {
-		for range 4 {
-			time.Sleep(4 * time.Minute)
-			_ = g.TakeSet()
-			g.MirrorAll(g.Names...)
-			g.Round()
-		}
-	}
-	for name, c := range map[string]struct {
-		fault func(*drtest.Group)
-		want  string
-	}{
-		"a volume lacks the lock": {func(g *drtest.Group) {
-			g.Model.Edit(func() { g.Model.East.Images[drtest.ImageOf("b")].Features = nil })
-		}, "the image of PVC b lacks the feature exclusive-lock: run volume protect"},
-		"the intervals differ": {
-			func(g *drtest.Group) { g.Command("b").Must(drtest.ProtectEvery("1h")) }, "Give them the same annotation",
-		},
-		"the library is too old": {func(g *drtest.Group) {
-			g.Model.Edit(func() { g.Model.East.HasOldLibrary = true })
-		}, "Give the agent an image with Ceph 19.2.4"},
-		"the annotation has a typo": {
-			func(g *drtest.Group) { g.West.AskForGroup("yes") }, `is "yes". Set it to true or false`,
-		},
-		"a node stays away": {func(g *drtest.Group) {
-			g.RunPod("b")
-			g.SetNodeReady(corev1.ConditionFalse)
-			passTime(g)
-		}, "node n1"},
-		"an image is gone": {func(g *drtest.Group) {
-			g.East.RBD("rm pool/%s", drtest.ImageOf("b"))
-			g.Names = []string{"a"}
-			passTime(g)
-		}, "PVC b has no copy that follows its original"},
-		"the standby lacks space": {func(g *drtest.Group) {
-			g.Model.Edit(func() { g.Model.West.Available = 1 })
-			passTime(g)
-		}, "no recovery point is taken, because pool"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				g := w.WithGroup("a", "b")
-				g.Interval("one")
-				c.fault(g)
-				g.Settle()
-				for _, s := range []status.Status{
-					w.Command().Status()["a"], g.OfEast.Status("a").Status, g.OfWest.Status("a").Status,
-				} {
-					require.Equal(t, status.Problem, s.State)
-					require.Contains(t, strings.Join(s.Problems, "\n"), c.want)
-				}
-			})
-		})
-	}
-}
-
-func TestRecoveryPointsOfAGroupAreSetsUntilEastStopsTakingThem(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		w.West.AskForPoints("24x1h")
-		sets := map[time.Time]drtest.Instant{}
-		for i := range 27 {
-			time.Sleep(time.Until(time.Now().Truncate(5 * time.Minute).Add(5*time.Minute - 30*time.Second)))
-			inSet, _ := g.Interval(fmt.Sprint("set ", i))
-			sets[newestSet(g)] = inSet
-		}
-		for _, name := range g.Names {
-			found := w.West.PointsOf(name)
-			require.Len(t, found, 4, "the first set of three hours, and the newest")
-			for _, p := range found {
-				drtest.RequireData(t, sets[p.Time][name], w.West.ReadImage(p.Image), p.String())
-			}
-		}
-
-		for range 24 {
-			time.Sleep(270 * time.Second)
-			g.WriteAll("without a set")
-			g.MirrorAll(g.Names...)
-			g.Round()
-		}
-		isMarked := func(p records.Point) bool { return strings.Contains(p.String(), "not from a set") }
-		require.Len(t, volume.Filter(w.West.PointsOf("a"), isMarked), 2)
-		require.Len(t, w.West.PointsOf("a"), 6, "the newest set stays")
-		_ = w.Command().RequireDoubt(drtest.ForceWestAsOf(time.Now()), volume.NoSetDoubt, "a", "b")
-		require.Contains(t, w.Command().Accepting(volume.NoSetDoubt).Must(drtest.ForceWestAsOf(time.Now())),
-			"but not from the same instant")
-	})
-}
-
-func TestForceGivesAGroupItsSetAndTheGroupGoesOnAfterwards(t *testing.T) {
-	t.Parallel()
-	drtest.WithCloningCeph(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		inSet, newest := g.Interval("one")
-		at := newestSet(g)
-		w.Disaster()
-		c := w.Command()
-		output := c.Must(drtest.ForceWest)
-		t.Log(output)
-		w.West.RequireInstant(inSet, "the set")
-		require.Contains(t, output, "shop is a consistency group, and gets the set of "+at.Format(time.RFC3339))
-		require.NotContains(t, output, "fit together")
-		require.Equal(t, at, c.Report.Results[0].DataTime.Time)
-
-		g.Primary, g.Standby = g.OfWest, g.OfEast
-		written := g.WriteAll("in west")
-		w.Command().Must(drtest.ForceWest)
-		w.West.RequireInstant(written, "the data after a second run")
-		w.Command().Must(drtest.UndoOf(t, output))
-		w.West.RequireInstant(newest, "the discarded data")
-
-		w.Repair()
-		w.Command().Must(drtest.DiscardEast)
-		g.Settle()
-		inSet, _ = g.Interval("two")
-		require.False(t, slices.ContainsFunc(w.West.PointsOf("a"), func(p records.Point) bool { return p.IsTemporary }))
-		w.Command().Must(drtest.ForceEast)
-		w.East.RequireInstant(inSet, "the set of the other direction")
-	})
-}
-
-func TestPlannedFailoverOfAGroupLosesNothingAndTurnsItAround(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		g.Interval("one")
-		last := g.WriteAll("last")
-		require.Contains(t, w.Command("a").Must(drtest.ToWest), "the command leaves out these volumes of it: b")
-		require.NotContains(t, w.Command().Must(drtest.ToWest), "leaves out")
-		w.West.RequireInstant(last, "the data")
-
-		g.Primary, g.Standby = g.OfWest, g.OfEast
-		g.Settle()
-		require.Equal(t, status.Protected, g.OfWest.Status("a").State)
-		require.Empty(t, w.West.PointsOf("a"), "the old set would grow with every write")
-		inSet, _ := g.Interval("two")
-		w.Command().Must(drtest.ForceEast)
-		w.East.RequireInstant(inSet, "the set")
-	})
-}
-
-func TestForceDoesNotGoBackToASetFromBeforeAFailback(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		w.West.AskForPoints("24x1h")
-		inSet, _ := g.Interval("one")
-		at := newestSet(g)
-		w.Command().Must(drtest.ToWest)
-		g.Primary, g.Standby = g.OfWest, g.OfEast
-		g.Settle()
-		written := g.WriteAll("in west")
-		w.Command().Must(drtest.ToEast)
-		g.Round()
-		w.Disaster()
-		require.Contains(t, w.Command().Must(drtest.ForceWithoutSet), "it has no complete set")
-		w.West.RequireInstant(written, "the data")
-		w.Command().Must(drtest.ForceWestAsOf(at))
-		w.West.RequireInstant(inSet, "the set")
-	})
-}
-
-func TestForceWarnsIfItsRunsGiveAGroupMixedData(t *testing.T) {
-	for name, c := range map[string]struct {
-		first func(*drtest.Group)
-		want  string
-	}{
-		"only the first volume was too far ahead of the set": {func(g *drtest.Group) {
-			time.Sleep(16 * time.Minute)
-			g.MirrorAll("a")
-			g.Command("a").Must(drtest.ForceWithoutSet)
-			g.Names = []string{"b"}
-		}, "an earlier failover has given a other data"},
-		"the group has ended after the first volume": {func(g *drtest.Group) {
-			g.Command("a").Must(drtest.ForceWest)
-			g.West.AskForGroup("false")
-		}, "their data may not fit together"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				g := w.WithGroup("a", "b")
-				g.Interval("one")
-				c.first(g)
-				output := w.Command(g.Names...).Must(drtest.ForceWithoutSet)
-				require.Contains(t, output, c.want)
-				require.NotContains(t, output, "gets the set")
-			})
-		})
-	}
-}
-
-func TestGroupIsAProblemIfThePrimarysAgentNeverAnnouncesIt(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		a := w.WithProtected("a", "b").StartAgents()
-		a.Settle()
-		w.East.AskForGroup("true")
-		time.Sleep(11 * time.Minute)
-		a.OfWest.RunRound()
-		require.Contains(t, strings.Join(w.Command().Status()["a"].Problems, "\n"),
-			"Check that the volume agent in east runs")
-	})
-}
-
-func TestPodNeverSeesTheDiscardedDataOfAGroupAfterAKill(t *testing.T) {
-	for name, change := range map[string]func(*drtest.World){
-		"complete copies":        (*drtest.World).Disaster,
-		"one copy is incomplete": drtest.HalfCopy,
-	} {
-		t.Run(name, func(t *testing.T) {
-			for lastWrite, hasEnded := 1, false; !hasEnded; lastWrite++ {
-				drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-					inSet, newest := w.WithGroup("a", "b").Interval("one")
-					change(w)
-					hasEnded = killForcedFailoverOfGroup(w, lastWrite, inSet, newest)
-				})
-			}
-		})
-	}
-}
-
-// killForcedFailoverOfGroup lets a pod write to each volume that it can mount after the kill, and then runs the command
-// again. It returns true if the command has ended before that write.
-func killForcedFailoverOfGroup(w *drtest.World, lastWrite int, inSet, newest drtest.Instant) (hasEnded bool) {
-	w.T.Helper()
-	killed := w.Command()
-	killed.LastWrite = lastWrite
-	hasEnded = drtest.ForceWest(killed) == nil && !killed.IsKilled()
-	about := fmt.Sprint("after the writes ", killed.Written)
-	want := drtest.Instant{}
-	for name, data := range inSet {
-		if want[name] = data; w.West.IsMountable(name) {
-			drtest.RequireData(w.T, data, w.West.Read(name), "what a pod sees "+about)
-			want[name] = w.West.Write(name, "pod")
-		}
-	}
-	w.Command().Must(drtest.ForceWest)
-	w.West.RequireInstant(want, about+", the data")
-	for name, data := range newest {
-		discarded := w.West.DiscardedPointsOf(name)
-		require.Len(w.T, discarded, 1, about)
-		drtest.RequireData(w.T, data, w.West.ReadImage(discarded[0].Image), "the discarded data "+about)
-		require.False(w.T, w.West.ImageNamed(rbd.SavedName(drtest.ImageOf(name))).Exists(), about)
-	}
-	return hasEnded
-}
-
-func TestForceTakesTheNewestCopiesIfTheSetWontDo(t *testing.T) {
-	for name, c := range map[string]struct {
-		// change returns the data that differs from the newest copies of the last interval.
-		change     func(*drtest.Group) drtest.Instant
-		want       string
-		offersAsOf bool
-	}{
-		"the set is too old": {func(g *drtest.Group) drtest.Instant {
-			time.Sleep(16 * time.Minute)
-			later := g.WriteAll("later")
-			g.MirrorAll(g.Names...)
-			return later
-		}, "its newest set is more than three intervals older", true},
-		"a volume has joined since": {func(g *drtest.Group) drtest.Instant {
-			join(g, "c")
-			return drtest.Instant{"c": g.East.Read("c")}
-		}, "it has no complete set", false},
-		"somebody has removed a part": {func(g *drtest.Group) drtest.Instant {
-			g.Model.Edit(func() { delete(g.Model.West.Images, firstPointOf(g.Model.West, "b")) })
-			return nil
-		}, "it has no complete set", false},
-		"the pool lacks the space": {func(g *drtest.Group) drtest.Instant {
-			g.Model.Edit(func() { g.Model.West.Available = drtest.ObjectSize })
-			return nil
-		}, "which may not be enough to restore its set", false},
-		"a demotion has arrived": {func(g *drtest.Group) drtest.Instant {
-			last := g.East.Write("a", "last")
-			g.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a"))
-			time.Sleep(time.Minute)
-			return drtest.Instant{"a": last}
-		}, "an earlier failover has given a other data", false},
-		"west's admin has ended the group": {func(g *drtest.Group) drtest.Instant {
-			g.West.AskForGroup("false")
-			return nil
-		}, "their data may not fit together", false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				g := w.WithGroup("a", "b")
-				inSet, want := g.Interval("one")
-				at := newestSet(g)
-				maps.Copy(want, c.change(g))
-				w.Disaster()
-				output := w.Command().Must(drtest.ForceWithoutSet)
-				require.Contains(t, output, c.want)
-				w.West.RequireInstant(want, "the newest copy")
-				if c.offersAsOf {
-					require.Contains(t, output, "with only -n shop --all "+volume.AsOfFlags(at))
-					g.Settle()
-					w.Command().Must(drtest.ForceWestAsOf(at))
-					w.West.RequireInstant(inSet, "the set")
-				}
-			})
-		})
-	}
-}
-
-func firstPointOf(s *drtest.ModelSite, name string) string {
-	for image := range s.Images {
-		if strings.HasPrefix(image, drtest.ImageOf(name)+"-point-") {
-			return image
-		}
-	}
-	return ""
-}
-
-func TestGroupWhoseSetCannotBeOpenedDoesNotHoldUpOtherNamespaces(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		_, newest := w.WithProtected("blog/c").WithGroup("a", "b").Interval("one")
-		newest["c"] = w.East.Read("c")
-		w.Disaster()
-		c := w.Command().Everywhere()
-		c.Before = func(_ *drtest.Site, request string) error {
-			if strings.Contains(request, drtest.ImageOf("b")+"-point-") {
-				return errors.New("input/output error")
-			}
-			return nil
-		}
-		require.Contains(t, c.Must(drtest.ForceWithoutSet), "gets the newest copies of its volumes")
-		w.West.RequireInstant(newest, "the newest copy")
-	})
-}
-
-func TestMembersCanJoinAndLeaveAGroup(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		g := w.WithGroup("a", "b")
-		g.Interval("one")
-		join(g, "c")
-		require.Zero(t, newestSet(g))
-		require.Len(t, w.West.PointsOf("a"), 1, "the old set stays until the next one is complete")
-		inSet, _ := g.Interval("two")
-		require.Len(t, w.West.PointsOf("a"), 1)
-
-		w.East.EditNamespace(drtest.WithoutLabels)
-		w.Command("b").Must(drtest.RunUnprotect)
-		delete(inSet, "b")
-		w.Disaster()
-		w.Command().Must(drtest.ForceWest)
-		w.West.RequireInstant(inSet, "the set")
-	})
-}
-
-func TestCommandsChooseWholeSets(t *testing.T) {
-	for name, c := range map[string]struct {
-		do          drtest.Action
-		isRehearsal bool
-	}{
-		"failover":                 {drtest.ForceWest, false},
-		"failover with --as-of":    {drtest.ForceWestAsOf(time.Unix(1<<32, 0)), false},
-		"rehearsal":                {drtest.RunRehearse, true},
-		"a rehearsal with --as-of": {drtest.RehearseAsOf(time.Unix(1<<32, 0)), true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				g := w.WithGroup("a", "b")
-				for _, name := range g.Names {
-					w.East.Resize(name, "1Mi", "1Mi")
-					w.West.Resize(name, "1Mi", "1Mi")
-				}
-				whole, _ := g.Interval("whole")
-				g.WriteAll("partial")
-				require.NoError(t, g.TakeSet())
-				g.MirrorAll("a")
-				g.Round()
-
-				require.Contains(t, w.Command("a").Must(c.do), "the command leaves out these volumes of it: b")
-				w.Command("b").Must(c.do)
-				if c.isRehearsal {
-					w.West.RequireRehearsed(whole["a"], "the clone")
-				} else {
-					w.West.RequireInstant(whole, "the set")
-				}
-			})
-		})
-	}
-}
-
-func TestVolumesThatBelongTogetherGetAWarningUntilAnAdminDecides(t *testing.T) {
-	for name, c := range map[string]struct {
-		share func(*drtest.World)
-		want  string
-	}{
-		"one pod": {func(w *drtest.World) { w.RunPod("a", "b") }, "pod app uses several protected volumes"},
-		"one controller": {func(w *drtest.World) {
-			for _, name := range []string{"a", "b"} {
-				claim := drtest.Get(w.East, drtest.ClaimNamed(name))
-				claim.OwnerReferences = []metav1.OwnerReference{
-					{APIVersion: "postgresql.cnpg.io/v1", Kind: "Cluster", Name: "db", UID: "1", Controller: new(true)},
-				}
-				require.NoError(w.T, w.East.Admin.Update(w.T.Context(), claim))
-			}
-		}, "Cluster db controls several protected volumes"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				a := w.WithProtected("a", "b", "other").StartAgents()
-				c.share(w)
-				a.Settle()
-				require.Contains(t, w.Command().Must(drtest.RunProtect), c.want)
-				require.Contains(t, strings.Join(w.Command("a").Status()["a"].Warnings, "\n"), c.want)
-				require.Contains(t, a.OfEast.Status("b").GroupAdvice, c.want)
-				require.Equal(t, status.Protected, a.OfEast.Status("b").State)
-				require.Empty(t, a.OfEast.Status("other").GroupAdvice)
-
-				w.East.AskForGroup("false")
-				a.Round()
-				require.NotContains(t, w.Command().Must(drtest.RunProtect), c.want)
-				require.Empty(t, w.Command().Status()["a"].GroupAdvice)
-				require.Empty(t, a.OfEast.Status("b").GroupAdvice)
-			})
-		})
-	}
-}
+// This file tests how the agents take sets. failover_test.go tests what the commands do with them.
 
 // newestSet returns the time of the set that volume status shows, or zero.
 func newestSet(g *drtest.Group) time.Time {
@@ -549,97 +36,248 @@ func join(g *drtest.Group, name string) {
 	g.Round()
 }
 
-func TestSecondAdminGivesTheRestOfAGroupTheSameSet(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		inSet, _ := w.WithGroup("a", "b").Interval("one")
-		w.Disaster()
-		first, second := w.Command("a"), w.Command()
-		var running sync.WaitGroup
-		first.Confirm = func(string) error {
-			running.Go(func() { assert.ErrorContains(t, drtest.ForceWest(second), "a: another command was changing") })
-			time.Sleep(time.Second)
-			return nil
-		}
-		first.Must(drtest.ForceWest)
-		running.Wait()
-		w.West.RequireInstant(inSet, "the set")
-		require.NotContains(t, second.Output(), "other data")
-	})
+func scheduleOf(w *drtest.World, name string) (found rbd.Schedule) {
+	w.Model.Edit(func() { found = rbd.ScheduleFor(w.Model.East.Schedules, "pool", drtest.ImageOf(name)) })
+	return found
 }
 
-func TestMemberThatIsNotSelectedCountsForTheAgeOfTheSet(t *testing.T) {
-	drtest.WithModel(t, func(_ *testing.T, w *drtest.World) {
+func requireOrdinarySchedule(w *drtest.World, name, interval string) {
+	w.T.Helper()
+	require.Equal(w.T, []rbd.ScheduleItem{{Interval: interval, StartTime: rbd.CommonStartTime}},
+		scheduleOf(w, name).Items)
+}
+
+func ageOfSnapshot(w *drtest.World, name string) time.Duration {
+	return time.Since(rbd.ParseTime(w.East.Image(name).Newest().Timestamp))
+}
+
+func TestSetsTakeThePlaceOfScheduledSnapshotsAndNeedNoRoom(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		g := w.WithGroup("a", "b")
-		g.Interval("one")
-		time.Sleep(16 * time.Minute)
-		g.MirrorAll("a")
-		_ = w.Command("b").RequireDoubt(drtest.ForceWest, volume.NoSetDoubt, "b")
-	})
-}
+		w.West.AskForPoints("0")
+		require.Contains(t, strings.Join(w.Command().Status()["a"].Warnings, ""), "waiting for a complete set")
+		w.Command("b").Must(drtest.ProtectEvery("1h"))
+		g.Pass(6*time.Minute, nil)
+		w.Model.Edit(func() { w.Model.West.Available = 1 })
 
-func TestMemberWhoseImageWasDeletedGetsItsPartOfTheSet(t *testing.T) {
-	for write, isKilled := 1, true; isKilled; write++ {
-		drtest.WithModel(t, func(_ *testing.T, w *drtest.World) {
-			inSet, _ := w.WithGroup("a", "b").Interval("one")
-			w.East.RBD("rm pool/%s", drtest.ImageOf("b"))
-			time.Sleep(time.Minute)
-			killed := w.Command()
-			killed.LastWrite = write
-			isKilled = drtest.ForceWest(killed) != nil && killed.IsKilled()
-			w.Command().Must(drtest.ForceWest)
-			w.West.RequireInstant(inSet, fmt.Sprint("after ", killed.Written, ", the set"))
+		before := len(w.East.Image("b").Snapshots)
+		g.Pass(time.Hour, func() {
+			g.WriteAll(time.Now().Format(time.TimeOnly))
+			require.Less(t, time.Since(newestSet(g)), 5*time.Minute+30*time.Second)
 		})
-	}
-}
-
-func TestGroupKeepsToItsSetIfADemotionArrivesAfterTheQuestion(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		inSet, _ := w.WithGroup("a", "b").Interval("one")
-		c := w.Command()
-		last := w.East.Write("a", "last")
-		c.Confirm = func(string) error {
-			w.East.RBD("mirror image demote pool/%s", drtest.ImageOf("a"))
-			time.Sleep(10 * time.Second)
-			return nil
+		require.Len(t, w.East.Image("b").Snapshots, before+12, "the shortest interval counts, and nothing else is taken")
+		require.Empty(t, w.West.PointsOf("a"))
+		for who, s := range g.Statuses("b") {
+			require.Equal(t, status.Protected, s.State, who, s.Problems)
+			require.NotContains(t, strings.Join(s.Warnings, ""), "snapshot every", who)
 		}
-		c.Must(drtest.ForceWest)
-		w.West.RequireInstant(inSet, "the set")
-		drtest.RequireData(t, last, w.West.ReadImage(w.West.DiscardedPointsOf("a")[0].Image), "the discarded data")
+		require.Equal(t, "5m", w.Command().Status()["b"].Interval)
+
+		w.West.AskForGroup("false")
+		g.Pass(2*time.Minute, nil)
+		requireOrdinarySchedule(w, "a", "5m")
+		requireOrdinarySchedule(w, "b", "1h")
+		require.Nil(t, w.Command().Status()["a"].Group)
+		stored, err := records.LastSets.List(t.Context(), w.East.SideOf("a"))
+		require.NoError(t, err)
+		require.Empty(t, stored)
 	})
 }
 
-func TestStatusAndRehearsalShowWhatAForcedFailoverGives(t *testing.T) {
-	for name, c := range map[string]struct {
-		isMirrored bool
-		want       state.Source
-	}{"the mirror has stalled": {false, state.Point}, "only the sets have stopped": {true, state.Copy}} {
+func TestSingleVolumeGetsNoSetsAndKeepsItsNewestCopy(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		w.East.AskForGroup("true")
+		g.Pass(11*time.Minute, nil)
+		w.East.EditNamespace(drtest.WithoutLabels)
+		w.Command("b").Must(drtest.RunUnprotect)
+		require.Empty(t, scheduleOf(w, "b").Items)
+		g.Pass(time.Minute, nil)
+		requireOrdinarySchedule(w, "a", "5m")
+
+		g.OfEast.VolumeWrites()
+		newest := w.East.Write("a", "newest")
+		g.Pass(6*time.Minute, nil)
+		require.NotContains(t, g.OfEast.VolumeWrites(), "east: take_set")
+		w.Disaster()
+		w.Command().Must(drtest.ForceWest)
+		w.West.RequireUsable("a", newest)
+	})
+}
+
+func TestSlowMemberDelaysTheOthersByThreeIntervalsAtMost(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		g.Pass(11*time.Minute, nil)
+		common := newestSet(g)
+		g.Stall(true, "b")
+		var longest time.Duration
+		g.Pass(45*time.Minute, func() {
+			if longest = max(longest, ageOfSnapshot(w, "a")); time.Since(common) < 18*time.Minute {
+				require.Equal(t, common, newestSet(g), "the next set waits for b")
+			}
+		})
+		require.InDelta(t, 14, longest.Minutes(), 1)
+		require.Equal(t, status.Problem, g.OfWest.Status("a").State)
+
+		g.Stall(false, "b")
+		g.Pass(7*time.Minute, nil)
+		require.WithinDuration(t, time.Now(), newestSet(g), 6*time.Minute)
+		require.Equal(t, status.Protected, g.OfWest.Status("a").State)
+	})
+}
+
+func TestScheduleTakesOverFromAKilledAgentAndIsNeverTakenForASet(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		w.West.AskForPoints("0")
+		w.Model.Edit(func() { w.Model.East.LeavesLabels = true })
+		g.Pass(11*time.Minute, nil)
+		last := w.East.Image("a").Newest()
+		g.Primary = nil
+		g.Pass(40*time.Minute, func() {
+			require.LessOrEqual(t, ageOfSnapshot(w, "a"), 15*time.Minute+10*time.Second)
+			require.Equal(t, w.East.Image("a").Newest() != last, newestSet(g).IsZero())
+		})
+		require.NotEmpty(t, w.West.Image("a").SetLabel)
+		require.Equal(t, status.Problem, g.OfWest.Status("a").State)
+		_ = w.Command().RequireDoubt(drtest.ForceWest, volume.NoSetDoubt, "a", "b")
+
+		w.Command().Must(drtest.RunProtect)
+		requireOrdinarySchedule(w, "a", "5m")
+		g.Primary = w.NewAgent(w.East, w.West)
+		g.Pass(6*time.Minute, nil)
+		require.NotZero(t, newestSet(g))
+		require.Equal(t, "15m", scheduleOf(w, "a").Interval().String())
+	})
+}
+
+func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
+	for name, begin := range map[string]func(*drtest.Group){
+		"an admin takes a snapshot": func(g *drtest.Group) { g.MirrorAll("b") },
+		"rbd-mirror restarts":       func(g *drtest.Group) { g.RestartMirrorPod() },
+		"a volume joins":            func(g *drtest.Group) { join(g, "c") },
+	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				g := w.WithGroup("a", "b")
-				for _, name := range g.Names {
-					w.East.Resize(name, "1Mi", "1Mi")
-					w.West.Resize(name, "1Mi", "1Mi")
-				}
-				want, newest := g.Interval("one")
-				time.Sleep(time.Hour)
-				if c.isMirrored {
-					g.MirrorAll(g.Names...)
-					want = newest
-				}
-				shown := w.Command().Status()["a"].Disaster
-				require.Equal(t, c.want, shown.Source)
-				dry := w.Command()
-				dry.DryRun = true
-				dry.Must(drtest.ForceWithoutSet)
-				require.Equal(t, shown.Data.Time, dry.Report.Results[0].DataTime.Time)
-				require.Equal(t, shown.Doubts, dry.Report.Results[0].Doubts)
+				w.West.AskForPoints("0")
+				g.Pass(6*time.Minute, nil)
+				g.Pass(time.Until(group.PeriodOf("shop", 5, time.Now()).Add(5*time.Minute+20*time.Second)), nil)
+				begin(g)
+				g.OfWest.RunRound()
+				shown := w.Command().Status()["a"]
+				require.Zero(t, shown.Group.NewestSet)
+				require.Equal(t, status.Protected, shown.State)
+				require.Contains(t, strings.Join(shown.Warnings, ""), "waiting for a complete set")
+				require.Equal(t, []volume.DoubtKind{volume.NoSetDoubt}, shown.Disaster.Doubts)
 
-				output := w.Command().Must(drtest.RunRehearse)
-				require.Equal(t, c.isMirrored, strings.Contains(output, "may not fit together"), output)
-				w.West.RequireRehearsed(want["a"], "the rehearsal")
-				w.Command().Must(drtest.ForceWithoutSet)
-				w.West.RequireInstant(want, "the failover")
+				g.Pass(90*time.Second, nil)
+				require.NotZero(t, newestSet(g))
 			})
 		})
 	}
+}
+
+func TestSetIsGivenUpInsteadOfRiskingAWriteAndTheScheduleReturns(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		g.Pass(6*time.Minute, nil)
+		w.RunPod("b")
+		w.SetNodeReady(corev1.ConditionUnknown)
+		g.OfEast.VolumeWrites()
+		g.Pass(30*time.Minute, func() { require.Less(t, ageOfSnapshot(w, "a"), 12*time.Minute) })
+		require.NotContains(t, g.OfEast.VolumeWrites(), "east: take_set")
+		requireOrdinarySchedule(w, "a", "5m")
+		for who, s := range g.Statuses("a") {
+			require.Contains(t, strings.Join(s.Problems, ""), "node n1", who)
+		}
+
+		w.SetNodeReady(corev1.ConditionTrue)
+		g.Pass(7*time.Minute, nil)
+		require.Equal(t, status.Protected, g.OfWest.Status("a").State)
+	})
+}
+
+func TestGroupWithoutSetsIsAProblemForTheCommandAndBothAgents(t *testing.T) {
+	for name, c := range map[string]struct {
+		fault func(*drtest.Group)
+		want  string
+	}{
+		"a volume lacks the lock": {func(g *drtest.Group) {
+			g.Model.Edit(func() { g.Model.East.Images[drtest.ImageOf("b")].Features = nil })
+		}, "the image of PVC b lacks the feature exclusive-lock: run volume protect"},
+		"the library is too old": {func(g *drtest.Group) {
+			g.Model.Edit(func() { g.Model.East.HasOldLibrary = true })
+		}, "to 19.2.4, 20.2.1 or later. " + group.OptOut},
+		"the annotation has a typo": {
+			func(g *drtest.Group) { g.West.AskForGroup("yes") }, `is "yes". Set it to true or false`,
+		},
+		"an image is gone": {func(g *drtest.Group) {
+			g.East.RBD("rm pool/%s", drtest.ImageOf("b"))
+			g.Pass(20*time.Minute, nil)
+			requireOrdinarySchedule(g.World, "a", "5m")
+		}, "PVC b has no copy that follows its original"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				g := w.WithGroup("a", "b")
+				g.NextSet("one")
+				c.fault(g)
+				g.Settle()
+				for who, s := range g.Statuses("a") {
+					require.Equal(t, status.Problem, s.State, who)
+					require.Contains(t, strings.Join(s.Problems, "\n"), c.want, who)
+				}
+			})
+		})
+	}
+}
+
+func TestLargeGroupIsAProblemUntilSomebodyDecides(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		var names []string
+		for i := range group.MaxSize + 1 {
+			names = append(names, fmt.Sprint("v", i))
+		}
+		a := w.WithDefaults().WithProtected(names...).StartAgents()
+		takesSet := func() bool {
+			a.Round()
+			a.Round()
+			require.NoError(t, a.OfEast.TakeSets(t.Context(), time.Now()))
+			return slices.Contains(a.OfEast.VolumeWrites(), "east: take_set")
+		}
+		require.False(t, takesSet())
+		require.Contains(t, strings.Join(a.OfWest.Status("v0").Problems, ""), "wait for over five seconds")
+		w.East.AskForGroup("true")
+		require.True(t, takesSet())
+		require.Empty(t, a.OfWest.Status("v0").Problems)
+	})
+}
+
+func TestRecoveryPointsOfAGroupAreSetsUntilEastStopsTakingThem(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		// Both volumes always have the same data, so those of a set are equal.
+		write := func() { g.WriteAll(time.Now().Format(time.TimeOnly)) }
+		g.Pass(135*time.Minute, write)
+		a, b := w.West.PointsOf("a"), w.West.PointsOf("b")
+		require.Len(t, a, 3, "the first set of three hours")
+		for i, p := range a {
+			require.Equal(t, p.Set, b[i].Set)
+			data := w.West.ReadImage(p.Image)
+			drtest.RequireData(t, data, w.West.ReadImage(b[i].Image), p.String())
+			if i > 0 {
+				require.Contains(t, data, p.Set.Format(time.TimeOnly))
+			}
+		}
+
+		g.Primary = nil
+		g.Pass(2*time.Hour, write)
+		isMarked := func(p records.Point) bool { return strings.Contains(p.String(), "not from a set") }
+		require.Len(t, volume.Filter(w.West.PointsOf("a"), isMarked), 2)
+		_ = w.Command().RequireDoubt(drtest.ForceWestAsOf(time.Now()), volume.NoSetDoubt, "a", "b")
+		err := w.Command().RequireDoubt(drtest.ForceWest, volume.NoSetDoubt, "a", "b")
+		require.ErrorContains(t, err, "with only -n shop --all "+volume.AsOfFlags(a[2].Time))
+	})
 }

@@ -1,11 +1,13 @@
 package observe
 
 import (
+	"cmp"
 	"context"
-	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -46,20 +48,80 @@ func (o *Observation) GroupAnnotations() group.Annotations {
 	return group.Annotations{o.Sites[0].GroupAnnotation(), o.Sites[1].GroupAnnotation()}
 }
 
-// readSharing looks for other volumes that belong together with a primary one, unless an admin has decided about that.
-func readSharing(ctx context.Context, o *Observation) {
-	if slices.ContainsFunc(o.GroupAnnotations(), func(value string) bool { return value != "" }) {
-		return
-	}
+// countMembers sets Members. A standby cluster that knows the volume decides, because it is the one that needs the set.
+func countMembers(o *Observation) {
 	for i := range o.Sites {
 		s := &o.Sites[i]
-		if !s.HasAPI() || !s.Image.IsPrimary() || !s.HasClaim() {
-			continue
-		}
-		if members := group.Members(s.Cluster, o.Key.Namespace); len(members) > 1 {
-			// A user who may not list pods just doesn't get the warning.
-			pods, _ := s.Cluster.Pods(ctx, o.Key.Namespace)
-			s.Sharing = group.DescribeSharing(s.Side, members, pods)
+		if s.HasAPI() && (o.Members == 0 || s.HasCopy() && s.HasPV()) {
+			o.Members = len(group.Members(s.Cluster, o.Key.Namespace))
 		}
 	}
+}
+
+// CheckCanTakeSet refuses the primary volumes of a group if no set of them can be taken until somebody acts. Their
+// images have been read, and are in one Ceph cluster.
+func CheckCanTakeSet(ctx context.Context, members []*volume.Side, annotations group.Annotations) error {
+	if err := annotations.CheckSize(len(members)); err != nil {
+		return err
+	}
+	for _, s := range members {
+		stored, err := Omap(ctx, s, records.Remaps.Object)
+		switch {
+		case err != nil:
+			return err
+		case !s.Image.HasLock():
+			return obstacle.Refuse("the image of PVC %s lacks the feature %s: run volume protect", s.Claim.Name,
+				rbd.LockFeature)
+		case records.Remaps.Lookup(stored, s.ImageName).For(s.Image).AwaitsRestart():
+			// An old mapping can ignore the lock with which a set makes writes wait.
+			return obstacle.Refuse("PVC %s was mapped before it got the settings that mirroring needs. Restart its "+
+				"application as its status says", s.Claim.Name)
+		}
+	}
+	first := members[0]
+	canTake, err := Once(first, "sets", func() (bool, error) { return rbd.CanTakeSets(ctx, first.Pool().Call) })
+	if err == nil && !canTake {
+		return obstacle.Refuse("the Ceph library there can't make writes wait. Upgrade Ceph and the image of the "+
+			"volume agent to 19.2.4, 20.2.1 or later. %s", group.OptOut)
+	}
+	return first.Cluster.Unreadable("ask Ceph", err)
+}
+
+// LastSet returns the record of a primary image's last set, which can be zero. It only reads each pool once.
+func LastSet(ctx context.Context, s *volume.Side) (records.LastSet, error) {
+	stored, err := Omap(ctx, s, records.LastSets.Object)
+	return records.LastSets.Lookup(stored, s.ImageName), err
+}
+
+// Restarts is like ReadRestarts, but only reads that once.
+func Restarts(ctx context.Context, s *volume.Side) (group.Restarts, error) {
+	return Once(s, "restarts for "+s.PoolName, func() (group.Restarts, error) { return ReadRestarts(ctx, s) })
+}
+
+// ReadRestarts returns what the cluster of a copy knows about the starts of its rbd-mirror.
+func ReadRestarts(ctx context.Context, s *volume.Side) (group.Restarts, error) {
+	last, err := s.RbdMirror().LastRestart(ctx)
+	// The agent remembers a pod that is gone.
+	heartbeat, _, heartbeatErr := records.Heartbeats.Get(ctx, s, "")
+	fenced, _, fencedErr := records.FencedRuns.Get(ctx, s, "")
+	return group.Restarts{Last: latest(last, heartbeat.MirrorRestarted), Fenced: fenced},
+		cmp.Or(err, heartbeatErr, fencedErr)
+}
+
+// Parts returns the parts of sets that a copy of the side's volume holds.
+func Parts(ctx context.Context, s *volume.Side, copied rbd.Image) ([]group.Part, error) {
+	if copied.SetLabel == "" {
+		return nil, nil
+	}
+	restarts, err := Restarts(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return group.PartsOf(copied, s.Claim.Namespace, restarts), nil
+}
+
+// HasSets returns whether the side's pool may have copies with sets, which takes a volume agent.
+func HasSets(ctx context.Context, pool *volume.Side) bool {
+	_, hasAgent, _ := records.Heartbeats.Get(ctx, pool, "")
+	return hasAgent
 }

@@ -28,6 +28,8 @@ type Observation struct {
 	// can be nil.
 	LastVerification *records.Verification
 	Checkpoint       *records.Checkpoint
+	// Members is the number of protected volumes in its namespace.
+	Members int
 	// Errors are from the requests that concern neither cluster in particular. Entries can be nil.
 	Errors []error
 }
@@ -65,8 +67,6 @@ type Site struct {
 	ToolboxFault string
 	// OutdatedPod is the name of a pod that uses the image, although the other cluster has taken it over by force.
 	OutdatedPod string
-	// Sharing says why a primary volume seems to need a consistency group, or is empty.
-	Sharing string
 	// Schedule is that of a primary image.
 	Schedule *rbd.Schedule
 	// The next four fields are about a copy. DataPool is the result of rbd.Pool.DataPoolFor.

@@ -121,15 +121,25 @@ func Schedule(ctx context.Context, s *volume.Side) (rbd.Schedule, error) {
 		all, err := s.Pool().Schedules(ctx)
 		return all, s.Cluster.Unreadable("ask Ceph", err)
 	})
-	return rbd.ScheduleFor(schedules, s.PoolName, s.ImageName), err
+	found := rbd.ScheduleFor(schedules, s.PoolName, s.ImageName)
+	if err != nil || found.Image != s.ImageName || !slices.ContainsFunc(found.Items, rbd.ScheduleItem.MayBeFallback) {
+		return found, err
+	}
+	// The agent writes this record before the schedule, so it has to be read afterwards.
+	last, err := LastSet(ctx, s)
+	found.SetsEvery = last.Interval
+	return found, err
 }
 
 // CurrentInterval is like Interval, but also considers the schedule that applies to the image. Use it for an image that
 // was already primary, because an admin may have chosen a shorter interval for it.
 func CurrentInterval(ctx context.Context, s *volume.Side) rbd.Interval {
 	// The mgr has the schedules, and its failure is no reason to stop a failover.
-	current, _ := Schedule(ctx, s)
-	return s.Interval(current.Interval())
+	current, err := Schedule(ctx, s)
+	if err != nil {
+		return s.Interval()
+	}
+	return s.Interval(current.Chosen())
 }
 
 // IntervalToKeep returns the snapshot interval that a volume should keep when it changes clusters: that of the sending

@@ -144,7 +144,7 @@ func readRest(ctx context.Context, o *Observation, all []*volume.Volume) {
 			readStandby(ctx, d)
 		}
 	}
-	readSharing(ctx, o)
+	countMembers(o)
 	readVerification(ctx, o)
 }
 

@@ -20,8 +20,12 @@ func Save(ctx context.Context, r *run.Runner, s *volume.Side, p records.Point, p
 	plan.DiscardedImage = ImageName(s.ImageName, time.Now())
 	savedName := rbd.SavedName(s.ImageName)
 	record := rbd.Saved{ImageID: s.Image.ID, Snapshot: p.Kept.Snapshot, Size: p.Kept.Size, Point: plan}
+	source := p.Image
+	if isInCopy := p.Kept.ID == s.Image.ID; isInCopy {
+		source = s.OpenName()
+	}
 	return r.Change(ctx, s, "clone the recovery point as image "+s.PoolName+"/"+savedName,
-		func() error { return s.Pool().Save(r.ForLongRequest(ctx), p.Image, savedName, record) })
+		func() error { return s.Pool().Save(r.ForLongRequest(ctx), source, savedName, record) })
 }
 
 // WriteBack keeps the data of a hidden primary image as a point, and then overwrites it with the saved point. It

@@ -13,7 +13,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -191,10 +190,7 @@ func TestUpgradeChangesNoImageUntilSomebodyRunsProtect(t *testing.T) {
 func TestVolumeWithAnOldMappingKeepsItsGroupFromTakingSets(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		attachment := attach(w.WithVolumes("a", "b"), "b")
-		a := w.StartAgents()
-		w.East.EditNamespace(func(namespace *corev1.Namespace) {
-			namespace.Annotations = map[string]string{v1alpha1.ConsistencyGroupAnnotation: "true"}
-		})
+		a := w.WithDefaults().StartAgents()
 		hasTakenSet := func() bool {
 			a.Settle()
 			for range 30 {

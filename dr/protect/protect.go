@@ -313,7 +313,6 @@ func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 	}
 	mirrored := volume.Filter(remaining, func(t *task) bool { return !t.onlyClaim })
 	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
-	risk.WarnOfMissingGroups(ctx, p.Runner, volume.Sources(mirrored))
 	risk.WarnOfUserIDs(ctx, p.Runner, mirrored)
 	return nil
 }
@@ -374,7 +373,7 @@ func (p protector) markPV(ctx context.Context, t *task) error {
 			return err
 		}
 	}
-	t.interval = cmp.Or(asked, t.From.Interval(current.Interval()))
+	t.interval = cmp.Or(asked, t.From.Interval(current.Chosen()))
 	annotations := t.From.ProtectionAnnotations(t.interval)
 	if t.From.IsUnused() {
 		pod, err := t.From.RunningPod(ctx)

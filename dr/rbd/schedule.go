@@ -61,6 +61,9 @@ type Schedule struct {
 	Namespace string         `json:"namespace"`
 	Image     string         `json:"image"`
 	Items     []ScheduleItem `json:"items"`
+	// SetsEvery is only set if the schedule is the fallback of a consistency group, which the volume agent postpones
+	// after each set. It is the time between those sets.
+	SetsEvery Interval `json:"-"`
 }
 
 // CommonStartTime is the start time to give to every schedule. Images with the same interval and start time get their
@@ -80,6 +83,23 @@ func (i ScheduleItem) Every() Interval {
 		return 7 * ParseInterval(number+"d")
 	}
 	return ParseInterval(i.Interval)
+}
+
+// FallbackItem returns an item with this interval that is due at the given minute. Up to Ceph 20, a start time has no
+// date, so an item with an interval of more than a day can be due at that time of another day.
+func FallbackItem(every Interval, due time.Time) ScheduleItem {
+	period := int64(every.Duration().Seconds())
+	// The start is never at midnight, which tells the item from those with the CommonStartTime.
+	start := time.Unix((due.Unix()-1)%period+1, 0).UTC()
+	if start.Hour() == 0 && start.Minute() == 0 {
+		start = start.Add(-time.Minute)
+	}
+	return ScheduleItem{Interval: every.String(), StartTime: start.Format("2006-01-02T15:04:00+00:00")}
+}
+
+// MayBeFallback returns whether FallbackItem can have made the item.
+func (i ScheduleItem) MayBeFallback() bool {
+	return i.StartTime != "" && !strings.Contains(i.StartTime, "00:00:00")
 }
 
 // ScheduleFor returns the schedule that applies to an image in the default RADOS namespace, or the zero Schedule if
@@ -104,6 +124,17 @@ func (s Schedule) Interval() (found Interval) {
 		found = Shortest(found, item.Every())
 	}
 	return found
+}
+
+// IsFallback returns whether sets take the place of the schedule's snapshots.
+func (s Schedule) IsFallback() bool { return s.SetsEvery != 0 }
+
+// Chosen is like Interval, but returns zero for a fallback, whose interval nobody has asked for.
+func (s Schedule) Chosen() Interval {
+	if s.IsFallback() {
+		return 0
+	}
+	return s.Interval()
 }
 
 // Schedule does what `rbd mirror snapshot schedule ACTION` does for one image. The action is add or remove, and

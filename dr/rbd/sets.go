@@ -22,6 +22,8 @@ type SetLabel struct {
 	// peer has received it, and this transfer doesn't change the snapshot that the copy keeps of it.
 	Previous    uint64    `json:"previous"`
 	PreviousSet time.Time `json:"previousSet,omitzero"`
+	// UserSnapshots is their number. A copy with more of them has received one that came in the middle of the set.
+	UserSnapshots int `json:"userSnapshots"`
 }
 
 // Label returns the label in the image's metadata. It is zero if there is none, or if it can't be decoded.
@@ -33,25 +35,22 @@ func (i Image) Label() SetLabel {
 	return label
 }
 
-// SetMember names one of the images of a set.
+// SetMember is one of the images of a set.
 type SetMember struct {
 	Pool  string `json:"pool"`
 	Image string `json:"image"`
-}
-
-// SetSnapshot is the mirror snapshot that an image has got for a set.
-type SetSnapshot struct {
-	ID uint64 `json:"id"`
-	// Size is that of the image in bytes.
-	Size int64 `json:"size"`
+	// Label lacks Set, MirrorUUID and Until, which TakeSet adds. It loses its PreviousSet if the image no longer has
+	// the snapshots that it describes, or this Size.
+	Label SetLabel `json:"label"`
+	Size  int64    `json:"size"`
 }
 
 // TakenSet is the result of TakeSet.
 type TakenSet struct {
-	// Time is the Unix time in seconds at which no image could be written. The snapshots have all earlier writes.
-	Time int64 `json:"time"`
-	// Snapshots are in the order of the members.
-	Snapshots []SetSnapshot `json:"snapshots"`
+	// Set is the second in which no image could be written. The snapshots have all earlier writes.
+	Set time.Time `json:"set"`
+	// Snapshots has the ID of each member's mirror snapshot, in their order.
+	Snapshots []uint64 `json:"snapshots"`
 }
 
 // CanTakeSets returns whether the script's librbd has the transient lock mode, which came with Ceph 19.2.4 and 20.2.1.
@@ -64,4 +63,16 @@ func CanTakeSets(ctx context.Context, call Caller) (bool, error) {
 // it takes no snapshot, and the error has the number TimedOut.
 func TakeSet(ctx context.Context, call Caller, members []SetMember) (TakenSet, error) {
 	return ask[TakenSet](ctx, Pool{Call: call}, "take_set", members)
+}
+
+// ScheduledImage identifies an image for Pool.SetFallback.
+type ScheduledImage struct {
+	Name string `json:"name"`
+	ID   string `json:"id"`
+}
+
+// SetFallback makes the item the only one in the schedule of each image. If only its start time changes, the mgr
+// follows that after the first call that comes more than a minute later, unless isUrgent is true. That is much cheaper.
+func (p Pool) SetFallback(ctx context.Context, images []ScheduledImage, item ScheduleItem, isUrgent bool) error {
+	return p.do(ctx, "set_fallback", images, item, isUrgent)
 }

@@ -24,6 +24,7 @@ var storedNames = map[string]string{
 	"ops.peer_keys.EXPOSURE_ENTRY":    "rook-clusterset/exposed-peer-key",
 	"ops.peer_keys.WAY_BACK_KEY":      "rook-clusterset-way-back",
 	"ops.restore.DIFFERENCES_KEY":     "rook-clusterset.io/differing-sets",
+	"ops.set_labels.LABEL_KEY":        "metadata_rook-clusterset.io/set",
 	"ops.mapping.EDIT_KEY":            "rook-clusterset.io/map-options",
 	"ops.undeletion.TEMPORARY_SUFFIX": "-rook-clusterset-undeleting",
 }

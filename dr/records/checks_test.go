@@ -81,6 +81,9 @@ func checkForced(w *drtest.World, want drtest.Expected) {
 func checkUndo(w *drtest.World, want drtest.Expected) {
 	requireUsable(w, w.West, volumesOf(want))
 	for name := range volumesOf(want) {
+		if want.Data["discarded "+name] == nil {
+			continue
+		}
 		discarded := volume.Filter(pointsInWest(w, name),
 			func(p records.PointSummary) bool { return !p.DiscardedFor.IsZero() })
 		require.Len(w.T, discarded, 1)

@@ -6,12 +6,14 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// Set describes the mirror snapshots that the volumes of a consistency group have got at one instant.
-type Set struct {
-	// Time is that instant by the clock of the primary cluster, and also identifies the set within its namespace.
-	Time time.Time `json:"time"`
-	// Snapshots has the volumes in the record's own pool, by the names of their images.
-	Snapshots map[string]rbd.SetSnapshot `json:"snapshots"`
+// LastSet is the last set that a primary image has been a part of.
+type LastSet struct {
+	// Set is the ID of the set, and Snapshot that of the image's mirror snapshot in it.
+	Set      time.Time `json:"set"`
+	Snapshot uint64    `json:"snapshot"`
+	// Interval is the time between the sets that the volume agent takes. It is written before the agent replaces the
+	// image's schedule with a fallback, and is zero if only a command has taken sets.
+	Interval rbd.Interval `json:"minutes,omitempty"`
 }
 
 // Group is what the volume agent of a cluster knows about the consistency group of a volume.
@@ -26,7 +28,7 @@ type Group struct {
 	Skipped string `json:"skipped,omitempty"`
 
 	// Where the volume is a copy, NewestSet is the time of the newest set that has all volumes of the group, or zero.
-	// Since is when the cluster began to wait for sets, or last found that it no longer had a complete one.
+	// Since is when the cluster began to wait for sets, or last lost its newest one.
 	NewestSet time.Time `json:"newestSet,omitzero"`
 	Since     time.Time `json:"since,omitzero"`
 }
@@ -35,4 +37,13 @@ type Group struct {
 type MirrorRun struct {
 	Started time.Time `json:"started,omitzero"`
 	Ended   time.Time `json:"ended,omitzero"`
+}
+
+// Set is TEMP
+type Set struct {
+	Time      time.Time
+	Snapshots map[string]struct {
+		ID   uint64
+		Size int64
+	}
 }

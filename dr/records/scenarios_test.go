@@ -28,7 +28,7 @@ var scenarios = map[string]scenario{
 	"as-of-half-copied":  {then(damaged, drtest.HalfCopy), asOf(drtest.ForceWestAsOf), checkUndo},
 	"as-of-primary":      {then(damaged, failOver), asOf(drtest.ForceWestAsOf), checkUndo},
 	"set":                {then(grouped, (*drtest.World).Disaster), always(drtest.ForceWest), checkUndo},
-	"set-half-copied":    {then(grouped, drtest.HalfCopy), always(drtest.ForceWest), checkUndo},
+	"set-half-copied":    {then(grouped, (*drtest.World).Disaster), always(drtest.ForceWest), checkUndo},
 
 	"deleted":             {deleted(drtest.DeleteAtRest), always(drtest.ForceWest), checkUndeleted},
 	"deleted-in-transfer": {deleted(drtest.DeleteInATransfer), always(drtest.ForceWest), checkUndeleted},
@@ -102,10 +102,10 @@ func smallAndDamaged(w *drtest.World) drtest.Expected {
 }
 
 func grouped(w *drtest.World) drtest.Expected {
-	inSet, newest := w.WithGroup("a", "b").Interval("one")
-	return drtest.Expected{Data: map[string]drtest.Content{
-		"a": inSet["a"], "b": inSet["b"], "discarded a": newest["a"], "discarded b": newest["b"],
-	}}
+	g := w.WithGroup("a", "b")
+	inSet := g.NextSet("one")
+	newest := g.StallSet("two")
+	return drtest.Expected{Data: map[string]drtest.Content{"a": inSet["a"], "b": inSet["b"], "discarded a": newest}}
 }
 
 func deleted(lose drtest.Deletion) func(*drtest.World) drtest.Expected {
@@ -159,8 +159,9 @@ func withPoints(w *drtest.World) drtest.Expected {
 func withSupersededSet(w *drtest.World) drtest.Expected {
 	g := w.WithGroup("a", "b")
 	w.West.AskForPoints("24x1h")
-	inSet, _ := g.Interval("one")
+	inSet := g.NextSet("one")
 	at := w.Command().Status()["a"].Group.NewestSet
+	g.NextSet("two")
 	failOver(w)
 	g.Primary, g.Standby = g.OfWest, g.OfEast
 	g.Settle()

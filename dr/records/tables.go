@@ -1,15 +1,16 @@
 // Package records has the state that rook-clusterset keeps in Ceph: its formats, and the requests that read and write
 // it. This file lists all of it. The state that is kept in Kubernetes is in the annotations of package v1alpha1.
 //
-// Almost everything is in the omaps of six RADOS objects in each mirrored pool. Ceph doesn't mirror those objects, and
+// Almost everything is in the omaps of seven RADOS objects in each mirrored pool. Ceph doesn't mirror those objects, and
 // writing them doesn't take the exclusive lock of an image, which could blocklist a node that is briefly away. A record
 // can come from the other cluster, so code that reads one has to assume that it may be wrong or malicious.
 //
-// Six things belong to an image, and so are kept elsewhere:
+// Seven things belong to an image, and so are kept elsewhere:
 //
 //   - The metadata of a protected image has its PersistentVolume under v1alpha1.VolumeMetadataKey, which Ceph mirrors
 //     with the data. See DecodePV.
 //   - It also says how the image's map options were changed. See mapping.Edit.
+//   - A mirror snapshot that is a part of a set has a label in that metadata. See rbd.SetLabel.
 //   - During a forced failover, a second image has the data to restore, and describes it in its metadata. See
 //     rbd.Saved.
 //   - For the same time, the volume's image has an alias in place of its name. See rbd.Pool.Hide.
@@ -30,8 +31,6 @@ var (
 	Images = Table[Image]{Object: v1alpha1.RecordsObject, Prefix: "volume/"}
 	// MissingClaims lists each PVC that should have a copy but doesn't, by NAMESPACE/NAME.
 	MissingClaims = Table[Claim]{Object: v1alpha1.RecordsObject, Prefix: "claim/"}
-	// Sets has the last few sets of each consistency group, from the oldest to the newest, by the namespace.
-	Sets = Table[[]Set]{Object: v1alpha1.RecordsObject, Prefix: "sets/"}
 )
 
 // These tables have what a cluster has last learned from its peer, so that it is still there after a disaster.
@@ -69,4 +68,12 @@ var (
 	// Deletions has the ID of each copy that volume resync, unprotect or prune is about to delete permanently, by the
 	// name of the image.
 	Deletions = Table[string]{Object: v1alpha1.DeletionsObject}
+)
+
+// These tables are about the sets of consistency groups. Only the cluster that has written them reads them.
+var (
+	// LastSets describes each primary image in a group, by its name. The agent and volume rehearse write it.
+	LastSets = Table[LastSet]{Object: v1alpha1.SetsObject, Prefix: "last/"}
+	// FencedRuns has one record, whose key is empty. A forced failover writes it before it restarts rbd-mirror.
+	FencedRuns = Table[MirrorRun]{Object: v1alpha1.SetsObject, Prefix: "fenced"}
 )

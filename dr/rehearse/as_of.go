@@ -63,6 +63,7 @@ func chooseStates(ctx context.Context, volumes []*rehearsedVolume, wish state.Wi
 	namespaces, err := state.List(ctx, listings, volumes[0].From.Cluster)
 	for i, choice := range state.Choose(namespaces[0], wish) {
 		volumes[i].choice, volumes[i].point = choice, choice.Point
+		volumes[i].isInGroup = namespaces[0].IsGroup
 	}
 	return err
 }
@@ -103,7 +104,7 @@ func findInOneCluster(
 type pointRehearser struct {
 	rehearser
 
-	// cluster has the points. wish is zero for the newest set of a consistency group.
+	// cluster has the points.
 	cluster volume.Cluster
 	wish    state.Wish
 }

@@ -41,8 +41,8 @@ import (
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
-// It is created if it doesn't exist. The selection has to be limited to one namespace. A consistency group gets its
-// newest set if a forced failover would give it that.
+// It is created if it doesn't exist. The selection has to be limited to one namespace. The two snapshots of a
+// consistency group are sets, so its clones are from one instant.
 func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
@@ -64,11 +64,7 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 		if !course.Continue(ctx, rehearsal.selectionSteps()) {
 			return nil
 		}
-		steps := rehearsal.steps()
-		if slices.ContainsFunc(volumes, func(v *rehearsedVolume) bool { return v.choice.Source == state.Point }) {
-			steps = (&pointRehearser{rehearser: rehearsal, cluster: to}).steps()
-		}
-		course.Finish(ctx, steps)
+		course.Finish(ctx, rehearsal.steps())
 		return nil
 	})
 }
@@ -96,6 +92,9 @@ type rehearsedVolume struct {
 	snapshots []rbd.Snapshot
 	// choice is what a forced failover would give the volume.
 	choice state.Choice
+	// isInGroup is true if its namespace is a consistency group, and set is the ID of the set that its clone is from.
+	isInGroup bool
+	set       time.Time
 	// point is the recovery point to clone. It is zero in a rehearsal with the newest data.
 	point records.Point
 }
@@ -114,13 +113,14 @@ func (r rehearser) steps() []run.Step[*rehearsedVolume] {
 		{Name: "create the namespace", All: r.createNamespace},
 		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
 		{Name: "lock", All: lock, When: needsClone},
-		{Name: "take a snapshot", Each: r.snapshot, When: needsClone},
+		{Name: "take a snapshot", All: r.snapshotAll, When: needsClone},
 		{Name: "unlock", All: release},
 		{Name: "wait for the snapshot", Each: r.checkFirst, When: needsClone, NeedsWrites: true},
 		{Name: "lock", All: lock, When: needsClone},
-		{Name: "take a snapshot", Each: r.snapshot, When: needsClone},
+		{Name: "take a snapshot", All: r.snapshotAll, When: needsClone},
 		{Name: "unlock", All: release},
 		{Name: "clone", Each: r.clone, When: needsClone},
+		{Name: "check the set", All: r.warnUnlessOneSet, When: needsClone, NeedsWrites: true},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
 }
@@ -136,13 +136,15 @@ func (r rehearser) selectionSteps() []run.Step[*rehearsedVolume] {
 	}
 }
 
-// chooseData finds out whether the volumes get a set, and warns of a consistency group that doesn't.
+// chooseData finds out whether the volumes are a consistency group, and warns if that wouldn't get a set in a disaster.
 func (r rehearser) chooseData(ctx context.Context, volumes []*rehearsedVolume) error {
 	err := chooseStates(ctx, volumes, state.Wish{})
 	for _, v := range volumes {
+		// The rehearsal takes snapshots of its own.
+		v.point = records.Point{}
 		for _, doubt := range v.choice.Doubts {
 			if doubt.Kind == volume.NoSetDoubt {
-				r.Warn("as in a forced failover, %s.", doubt.Text)
+				r.Warn("in a forced failover at this moment, %s.", doubt.Text)
 			}
 		}
 	}
@@ -272,17 +274,6 @@ func (r rehearser) checkNodes(ctx context.Context, v *rehearsedVolume) error {
 	return err
 }
 
-// snapshot takes a mirror snapshot. It refuses the volume instead of waiting for a node, because waiting with the lock
-// would hold up a failover.
-func (r rehearser) snapshot(ctx context.Context, v *rehearsedVolume) error {
-	err := change.SnapshotWhileInUse(ctx, r.Runner, v.Volume)
-	if obstacle.IsPending(err) {
-		return obstacle.Refuse("%v. Run this command again when it is", err)
-	}
-	v.snapshots = append(v.snapshots, v.From.Image.Newest())
-	return err
-}
-
 func (r rehearser) checkFirst(ctx context.Context, v *rehearsedVolume) error {
 	return v.checkReceived(ctx, v.snapshots[0].ID)
 }
@@ -328,7 +319,7 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 		return obstacle.Refuse("rbd-mirror in %s has restarted in the meantime, so the snapshot may be half-copied. "+
 			"Run this command again", s.Cluster.Name)
 	}
-	v.record.Data = rbd.ParseTime(v.snapshots[0].Timestamp)
+	v.record.Data, v.set = rbd.ParseTime(v.snapshots[0].Timestamp), setIn(v.To, snapshot)
 	return writeRehearsalRecord(ctx, r.Runner, s, "record the data's timestamp", &v.record)
 }
 

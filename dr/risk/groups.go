@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -29,28 +27,6 @@ func forEachNamespace(sides []*volume.Side, do func(namespace string, sides []*v
 	}
 }
 
-// WarnOfMissingGroups warns of primary volumes that belong together with others, unless an admin has decided whether
-// their namespace is a consistency group.
-func WarnOfMissingGroups(ctx context.Context, r *run.Runner, sides []*volume.Side) {
-	forEachNamespace(sides, func(namespace string, selected []*volume.Side) {
-		cluster := selected[0].Cluster
-		// A user who may not read something just doesn't get the warning.
-		if annotations, _ := observe.GroupAnnotations(ctx, selected[0]); annotations.IsOn() || annotations.IsOff() {
-			return
-		}
-		pods, _ := cluster.Pods(ctx, namespace)
-		all := slices.Concat(selected, group.Members(cluster, namespace))
-		reasons := sets.New[string]()
-		for _, s := range selected {
-			reasons.Insert(group.DescribeSharing(s, all, pods))
-		}
-		if reasons.Delete("").Len() > 0 {
-			r.Warn("in namespace %s, %s. %s.", namespace,
-				reason.Shorten(strings.Join(sets.List(reasons), ", and "), maxListBytes), group.Advice)
-		}
-	})
-}
-
 // WarnOfPartialGroups warns of each consistency group that has other volumes than these.
 func WarnOfPartialGroups(ctx context.Context, r *run.Runner, sides []*volume.Side) {
 	forEachNamespace(sides, func(namespace string, selected []*volume.Side) {
@@ -63,7 +39,7 @@ func WarnOfPartialGroups(ctx context.Context, r *run.Runner, sides []*volume.Sid
 		if len(missing) == 0 {
 			return
 		}
-		if annotations, _ := observe.GroupAnnotations(ctx, selected[0]); annotations.IsOn() {
+		if annotations, _ := observe.GroupAnnotations(ctx, selected[0]); annotations.IsGroup(len(selected) + len(missing)) {
 			slices.Sort(missing)
 			r.Warn("namespace %s is a consistency group, but the command leaves out these volumes of it: %s", namespace,
 				reason.Shorten(strings.Join(missing, ", "), maxListBytes))

@@ -1,12 +1,10 @@
 package state
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -19,12 +17,12 @@ type Choice struct {
 
 	// Err says why the volume gets no data. The other fields are then zero.
 	Err error
-	// Set is the ID of the set that the data is a part of, or zero.
-	Set time.Time
 	// Wish is what a point was chosen for. For the set of a forced failover, its AsOf is the time of the point, and
 	// IsDefault is true.
 	Wish      Wish
 	IsDefault bool
+	// IsOfGroup is true if the data has been chosen as the volume's part of the set that its whole group gets.
+	IsOfGroup bool
 	// IsWritten is true if an earlier run of the same command has already written the point to the image. The image
 	// keeps its data then, because an application can have used it since.
 	IsWritten bool
@@ -34,12 +32,22 @@ type Choice struct {
 func (c Choice) GoesBack() bool { return c.Source == Point && !c.IsWritten }
 
 // Renew returns the choice after more data has arrived. A volume that gets its newest state gets that data too. One
-// that goes back to a point keeps to it, so that its group stays together, and the new data is among what is discarded.
+// that gets a recovery point or a part of a set keeps to it, so that its group stays together, and the new data is
+// among what is discarded. It is refused if its copy no longer holds that part.
 func (c Choice) Renew(l *Listing) Choice {
-	if c.Source != Point {
+	switch {
+	case c.Source == Point && !c.IsInCopy:
+		return c
+	case !c.IsOfGroup:
 		c.State = l.Newest
+		return c
 	}
-	return c
+	part := l.partOf(c.Set)
+	if !part.Exists() {
+		return Choice{Err: obstacle.Refuse("newer data has arrived in the meantime, so its copy no longer has the "+
+			"set of %s. Run this command again", c.Time)}
+	}
+	return choosePart(l, Choice{State: l.Newest}, part)
 }
 
 // Choose is the one place that decides which data a volume gets. It returns a choice for each of the selected volumes,
@@ -79,7 +87,10 @@ func chooseNewest(l *Listing) Choice {
 		asked = l.Interrupted.AsOf
 	case l.Interrupted != nil:
 		s := l.findPoint(l.Interrupted.Image, l.Interrupted.Data)
-		return Choice{State: s, Set: s.Point.Set, Wish: Wish{AsOf: l.Interrupted.AsOf}, IsDefault: true}
+		if s.Set.IsZero() {
+			s.Set, s.IsInCopy = l.Newest.Set, true
+		}
+		return Choice{State: s, Wish: Wish{AsOf: l.Interrupted.AsOf}, IsDefault: true}
 	}
 	if !l.Newest.Exists() {
 		return Choice{Err: l.Missing}
@@ -122,10 +133,10 @@ func choosePoint(n *Namespace, l *Listing, wish Wish) Choice {
 		isInForce := l.isUsable() && !wish.Returns || earlier.Returns && wish.Returns
 		if earlier.IsWritten && isInForce {
 			s.Doubts = nil
-			return Choice{State: s, Set: s.Point.Set, Wish: wish, IsWritten: true}
+			return Choice{State: s, Wish: wish, IsWritten: true}
 		}
 		if l.IsRestoreUnfinished() && s.Point.IsFinished() {
-			return Choice{State: s, Set: s.Point.Set, Wish: wish}
+			return Choice{State: s, Wish: wish}
 		}
 	}
 	eligible := l.Kept()
@@ -140,7 +151,7 @@ func choosePoint(n *Namespace, l *Listing, wish Wish) Choice {
 	if err != nil {
 		return Choice{Err: err}
 	}
-	choice := Choice{State: l.findPoint(point.Image, point.DataTime), Set: point.Set, Wish: wish}
+	choice := Choice{State: l.findPoint(point.Image, point.DataTime), Wish: wish}
 	if choice.IsWritten = l.hasGoneBackUnrecorded(point, wish); choice.IsWritten {
 		choice.Doubts = nil
 	}
@@ -175,105 +186,4 @@ func doubtUnlessOneSet(n *Namespace, choices []Choice) {
 			})
 		}
 	}
-}
-
-// preferSet replaces the newest states of a group with its newest set, or else doubts them.
-func preferSet(n *Namespace, choices []Choice) {
-	set := n.Kept.NewestComplete()
-	members := volume.Filter(n.Selected, func(l *Listing) bool { return l.Owner.Release == nil })
-	members = append(members, n.Others...)
-	why := n.SetErr
-	if why == nil {
-		why = checkSet(set, members)
-	}
-	for i, l := range n.Selected {
-		c, part := &choices[i], set.Points[l.Location]
-		// A deleted image doesn't need a usable copy in the trash to get its part.
-		isRefused := c.Err != nil && (l.Image.Exists() || why != nil)
-		switch {
-		case l.Owner.Release != nil || isRefused:
-		case l.hasFinalData(part) && why == nil:
-			c.Set = set.ID
-		case l.hasFinalData(part):
-		case why == nil:
-			*c = choosePart(l, *c, part)
-		case len(members) > 1 && c.Source != Point:
-			// A single member fits together with itself.
-			c.addDoubt(doubtWithoutSet(n, set, why))
-		}
-	}
-}
-
-// choosePart returns a volume's part of a set. It keeps the doubts about the newest state, if there are any.
-func choosePart(l *Listing, newest Choice, part records.Point) Choice {
-	c := Choice{State: l.findPoint(part.Image, part.DataTime), Set: part.Set, Wish: Wish{AsOf: part.Time}}
-	c.IsDefault = true
-	if l.Image.IsPrimary() || len(newest.Doubts) > 0 {
-		c.Doubts = nil
-	}
-	if newest.Source != Point {
-		c.Doubts = slices.Concat(c.Doubts, newest.Doubts)
-	}
-	return c
-}
-
-// hasFinalData returns whether going back to a set could discard writes that the user expects to keep. Pods can have
-// written to a primary image, and a demotion has all writes up to a planned stop, unless the user had already agreed to
-// this part of the set when the demotion arrived.
-func (l *Listing) hasFinalData(part records.Point) bool {
-	if l.isUsable() {
-		return !l.Image.IsHidden
-	}
-	complete, _ := l.Image.NewestComplete()
-	isAgreed := l.IsRestoreUnfinished() && l.Restore.Point == part.Image
-	return complete.IsDemotion() && !isAgreed
-}
-
-// hasBegun returns whether a forced failover has promoted the image to give it this part of a set.
-func (l *Listing) hasBegun(part records.Point) bool {
-	isRecorded := l.Restore.Point == part.Image && (l.Restore.IsWritten || l.Image.IsHidden)
-	isWriting := l.Interrupted != nil && l.Interrupted.Image == part.Image
-	return l.isUsable() && (isRecorded || isWriting || l.Newest.Time.Time.Equal(part.Time))
-}
-
-// checkSet says why the members of a group shouldn't go back to a set. It has the one rule for the age of a set.
-func checkSet(set group.Set, members []*Listing) error {
-	hasBegun, isTooOld, isAgeKnown := false, false, false
-	for _, l := range members {
-		part, isInSet := set.Points[l.Location]
-		switch {
-		case !isInSet:
-			return errors.New("it has no complete set")
-		case l.hasBegun(part):
-			hasBegun = true
-		case l.hasFinalData(part):
-			return fmt.Errorf("an earlier failover has given %s other data", l.Claim.Name)
-		}
-		if l.Newest.Exists() {
-			isAgeKnown = true
-			isTooOld = isTooOld || l.Newest.Time.Time.Sub(set.Time) > group.MaxAge(l.Interval().Duration())
-		}
-	}
-	switch {
-	case hasBegun:
-	case !isAgeKnown:
-		return errors.New("none of its volumes has a copy that shows how old its newest set is")
-	case isTooOld:
-		return errors.New("its newest set is more than three intervals older")
-	}
-	return nil
-}
-
-func doubtWithoutSet(n *Namespace, set group.Set, why error) volume.Doubt {
-	doubt := volume.Doubt{
-		Kind: volume.NoSetDoubt, Remedy: "See " + group.Page,
-		Text: fmt.Sprintf("the consistency group %s gets the newest copies of its volumes, which may not fit "+
-			"together, because %v", n.Name, why),
-	}
-	if set.Exists() {
-		doubt.Remedy = ""
-		doubt.Text += fmt.Sprintf(". To get the set instead, now or afterwards, run the failover with only -n %s "+
-			"--all %s", n.Name, volume.AsOfFlags(set.Latest()))
-	}
-	return doubt
 }

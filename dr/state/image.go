@@ -2,6 +2,7 @@ package state
 
 import (
 	"context"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -18,13 +19,14 @@ const SecondImagePage = advice.Docs + "use/disaster.md#if-the-command-keeps-a-se
 // noteImage sets Newest or Missing from the image as it was last read.
 func (l *Listing) noteImage() {
 	i := l.Image
-	l.Newest, l.Missing = State{Origin: rbd.Origin{ImageID: i.ID, Size: i.Size}}, nil
+	l.Newest, l.SetBefore, l.Missing = State{Origin: rbd.Origin{ImageID: i.ID, Size: i.Size}}, State{}, nil
 	if i.IsPrimary() && i.Phase() != rbd.Journaled || l.IsBeingUndeleted() {
 		if l.Newest.Source = Primary; l.IsBeingUndeleted() {
 			l.Newest.Source = Trash
 		}
 		if record := l.LastForcedFailover(); record != nil {
 			l.Newest.Time, l.Newest.UnfinishedSnapshots = record.Data, record.UnfinishedSnapshots
+			l.Newest.Set = record.Set
 		}
 		return
 	}
@@ -37,6 +39,7 @@ func (l *Listing) noteImage() {
 		l.Newest.Source = HalfCopy
 	}
 	l.Newest.Time, l.Newest.UnfinishedSnapshots = l.TimeOfCopy(), i.UnfinishedUserSnapshots()
+	l.noteSets(i)
 }
 
 // checkCopy refuses an image that isn't a copy with consistent data.
@@ -98,6 +101,9 @@ func (l *Listing) Examine(ctx context.Context) error {
 		}
 		l.Newest.Recovery, l.Newest.Origin.Snapshot, l.Newest.Origin.Size = recovery, recovery.Snapshot, recovery.Size
 		l.Newest.Time.IsUpperBound = l.Newest.Time.IsUpperBound || recovery.IsOlder
+		if l.Newest.MayBeTorn() {
+			l.Newest.Set = time.Time{}
+		}
 	}
 	l.judge(ctx, l.Image)
 	return nil

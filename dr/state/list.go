@@ -8,6 +8,9 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -27,13 +30,10 @@ type Namespace struct {
 	Others []*Listing
 	// Kept has the points of all members, or of those that would be members if the namespace were a group.
 	Kept group.Points
-	// IsGroup is true if the namespace is a consistency group, or may be one.
+	// IsGroup is true if the namespace is a consistency group.
 	IsGroup bool
-	// SetErr says why no set can be used, whichever sets there are.
+	// SetErr says why no recovery point can be used as a part of a set, whichever there are.
 	SetErr error
-
-	// mayBeGroup is true if only its sets can show that the namespace has been a group.
-	mayBeGroup bool
 }
 
 // List fills in the listings, which are all in one cluster, and returns them by their namespaces. other is the other
@@ -54,7 +54,7 @@ func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]
 		n := byName[name]
 		n.findMembers(ctx, other)
 		namespaces = append(namespaces, n)
-		if n.IsGroup || n.mayBeGroup {
+		if n.IsGroup {
 			others = append(others, n.Others...)
 		}
 	}
@@ -62,6 +62,8 @@ func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]
 	_ = volume.ForEach(others, func(l *Listing) error {
 		// The user is warned of the members that are left out anyway, so one that can't be read doesn't count.
 		if observe.ReadImage(ctx, l.Side) == nil && l.Image.Exists() {
+			l.rereadPV(ctx)
+			l.readRestarts(ctx, l.Image)
 			l.noteImage()
 		}
 		return nil
@@ -74,21 +76,30 @@ func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]
 	return namespaces, err
 }
 
+// rereadPV gets the record of the failover that has made an image primary. If that fails, the group gets a doubt.
+func (l *Listing) rereadPV(ctx context.Context) {
+	pv := &corev1.PersistentVolume{}
+	if l.isUsable() && l.Cluster.Client.Get(ctx, client.ObjectKeyFromObject(l.PV), pv) == nil {
+		l.PV = pv
+	}
+}
+
 // findMembers finds out whether the namespace is a group, and which of its volumes aren't selected.
 func (n *Namespace) findMembers(ctx context.Context, other *volume.Inventory) {
 	first := n.Selected[0]
-	annotations, err := observe.GroupAnnotations(ctx, first.Side)
+	// If it is unknown whether the other cluster has ended the group, a doubt is the lesser evil.
+	annotations, _ := observe.GroupAnnotations(ctx, first.Side)
 	if other != nil && other.Err == nil {
 		there, _ := other.Namespace(ctx, n.Name)
 		annotations = append(annotations, there.Annotations[v1alpha1.ConsistencyGroupAnnotation])
 	}
-	n.IsGroup, n.SetErr, n.Kept = annotations.IsOn() || err != nil, err, group.Points{}
+	n.Kept = group.Points{}
 	selected := map[volume.Location]bool{}
 	for _, l := range n.Selected {
 		selected[l.Location] = true
-		if !l.HasPV() {
-			// A namespace that has been created again has lost its annotation together with the standbys.
-			n.Kept[l.Location], n.mayBeGroup = nil, !annotations.IsOff()
+		if !l.HasPV() && l.Owner.Release == nil {
+			// The standbys can have been lost together with their namespace.
+			n.Kept[l.Location] = nil
 		}
 	}
 	for _, member := range group.Members(first.Cluster, n.Name) {
@@ -96,6 +107,7 @@ func (n *Namespace) findMembers(ctx context.Context, other *volume.Inventory) {
 			n.Others = append(n.Others, &Listing{Side: new(*member)})
 		}
 	}
+	n.IsGroup = annotations.IsGroup(len(n.Kept))
 }
 
 // readPoints only reads the pools of the other members if they matter, because their Ceph cluster can be down.
@@ -105,7 +117,7 @@ func (n *Namespace) readPoints(ctx context.Context, pools poolPoints) {
 		pools.fill(ctx, l)
 		hasSets = hasSets || slices.ContainsFunc(l.Points, func(s State) bool { return !s.Point.Set.IsZero() })
 	}
-	if !n.IsGroup && !n.mayBeGroup && !hasSets {
+	if !n.IsGroup && !hasSets {
 		return
 	}
 	for _, l := range n.Others {
@@ -119,7 +131,6 @@ func (n *Namespace) readPoints(ctx context.Context, pools poolPoints) {
 			n.SetErr = l.PointsErr
 		}
 	}
-	n.IsGroup = n.IsGroup || n.mayBeGroup && (n.SetErr != nil || n.Kept.NewestComplete().Exists())
 }
 
 // poolPoints has what has been read of each pool, by its Location without an image.
@@ -154,7 +165,7 @@ func (pools poolPoints) fill(ctx context.Context, l *Listing) {
 
 func (l *Listing) stateOf(p records.Point) State {
 	s := State{
-		Source: Point, Time: p.DataTime, IsUnverified: p.IsUnverified, Point: p,
+		Source: Point, Time: p.DataTime, Set: p.Set, IsUnverified: p.IsUnverified, Point: p,
 		Origin: rbd.Origin{ImageID: p.Kept.ID, Snapshot: p.Kept.Snapshot, Size: p.Kept.Size, NeedsCopy: true},
 	}
 	if p.IsDamaged || l.Verification.MayHaveDamaged(p.Time) {
@@ -180,6 +191,7 @@ func (l *Listing) readNewest(ctx context.Context) error {
 			l.Interrupted = saved.Point
 		}
 	}
+	l.readRestarts(ctx, l.Image)
 	l.noteImage()
 	l.judge(ctx, l.Image)
 	return nil

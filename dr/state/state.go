@@ -6,6 +6,7 @@ package state
 import (
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -36,6 +37,8 @@ type State struct {
 	// Origin has the image and the snapshot that hold the data, and its size.
 	Origin rbd.Origin
 	Time   rbd.DataTime
+	// Set is the ID of the set that the data is a part of, or zero.
+	Set time.Time
 	// Doubts keep a command from handing out the data, unless the user accepts them.
 	Doubts []volume.Doubt
 	// IsUnverified is true if something may have damaged the data since it was last compared with the original.
@@ -45,6 +48,8 @@ type State struct {
 
 	// Point is only set for the source Point.
 	Point records.Point
+	// IsInCopy is true for a Point that has no image and no record, because it is still in a snapshot of the copy.
+	IsInCopy bool
 	// Recovery is only set for the source HalfCopy, and only after Listing.Examine.
 	Recovery rbd.Recovery
 }
@@ -65,6 +70,12 @@ type Listing struct {
 	// Newest is the newest data that the cluster has in full. If there is none, Missing says why.
 	Newest  State
 	Missing error
+	// SetBefore is the copy's part of the set before that of Newest, as a Point. It can be zero.
+	SetBefore State
+	// Restarts decide which sets the copy can be trusted to hold, and are only read if it has a label. RestartsErr
+	// says why they are unknown, in which case it holds none.
+	Restarts    group.Restarts
+	RestartsErr error
 	// Points are the finished recovery points, from the oldest to the newest. PointsErr says why they are unknown.
 	Points    []State
 	PointsErr error
@@ -79,6 +90,9 @@ type Listing struct {
 	// Deletions are the entries of the trash for a volume without an image, and Trashed is the newest copy among them.
 	Deletions []rbd.Deletion
 	Trashed   rbd.Image
+
+	// lags is false if nobody has checked which data the snapshots of this Ceph release hold.
+	lags bool
 }
 
 // Kept returns the records of the Points.

@@ -74,7 +74,7 @@ func intervalsOf(v *verdict) (applied, expected rbd.Interval) {
 	for _, d := range v.seen.Directions() {
 		switch s := d.Here; {
 		case s.Schedule != nil:
-			applied = s.Schedule.Interval()
+			applied = cmp.Or(s.Schedule.SetsEvery, s.Schedule.Interval())
 		case s.PV == nil:
 		case s.HasCopy() && s.HasAPI():
 			promised = s.PromisedInterval()

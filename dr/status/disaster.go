@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -62,8 +63,13 @@ func addDisasters(ctx context.Context, statuses []Status, observations []*observ
 		// The choices have the errors too.
 		namespaces, _ := state.List(ctx, listings, nil)
 		for _, n := range namespaces {
+			_, newestSet := n.NewestSet()
 			for i, choice := range state.Choose(n, state.Wish{}) {
-				statusOf[n.Selected[i]].Disaster = describeChoice(choice, n.Selected[i].Cluster.Name)
+				status := statusOf[n.Selected[i]]
+				if status.Disaster = describeChoice(choice, n.Selected[i].Cluster.Name); status.Group != nil {
+					// The agent's record is up to a round old.
+					status.Group = groupWithSet(newestSet, time.Now())
+				}
 			}
 		}
 	}
@@ -74,6 +80,9 @@ func describeChoice(choice state.Choice, cluster string) *Disaster {
 		return &Disaster{Cluster: cluster, Refusal: choice.Err.Error()}
 	}
 	d := &Disaster{Cluster: cluster, Source: choice.Source, Data: &choice.Time}
+	if choice.IsInCopy {
+		d.Source = state.Copy
+	}
 	for _, doubt := range choice.Doubts {
 		if d.Doubts = append(d.Doubts, doubt.Kind); doubt.Kind == volume.NoSetDoubt {
 			d.withoutSet = doubt.Text

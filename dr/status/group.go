@@ -1,7 +1,6 @@
 package status
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -21,6 +20,13 @@ type Group struct {
 	AgeSeconds *int64    `json:"ageSeconds,omitempty"`
 }
 
+func groupWithSet(newest, now time.Time) *Group {
+	if newest.IsZero() {
+		return &Group{}
+	}
+	return &Group{NewestSet: newest, AgeSeconds: new(int64(max(0, now.Sub(newest)).Seconds()))}
+}
+
 // Describe returns a note about the group of this namespace.
 func (g Group) Describe(namespace string) string {
 	if g.AgeSeconds == nil {
@@ -30,20 +36,16 @@ func (g Group) Describe(namespace string) string {
 		duration.HumanDuration(time.Duration(*g.AgeSeconds)*time.Second), rbd.DataTime{Time: g.NewestSet})
 }
 
-// checkGroup checks that a consistency group gets its sets, and suggests one for volumes that belong together. Only
-// the agents take and keep sets, so it goes by their records.
+// checkGroup checks that a consistency group gets its sets. It goes by the records of the agents, one of
+// which takes the sets, and the other one of which sees for how long they have been missing.
 func checkGroup(v *verdict) {
 	if v.Released != nil {
 		return
 	}
 	for _, d := range v.seen.Directions() {
 		v.add(group.CheckAnnotation(d.Here.GroupAnnotation(), v.Namespace, d.Here.Cluster.Name))
-		if d.Here.Sharing != "" {
-			v.GroupAdvice = d.Here.Sharing + ". " + group.Advice
-			v.addWarning("%s", v.GroupAdvice)
-		}
 	}
-	if !v.seen.GroupAnnotations().IsOn() {
+	if !v.seen.GroupAnnotations().IsGroup(v.seen.Members) {
 		return
 	}
 	v.Group = &Group{}
@@ -56,22 +58,22 @@ func checkGroup(v *verdict) {
 
 func checkSets(v *verdict, primary, standby *observe.Site) {
 	sent, kept := primary.Agent.Record.Group, standby.Agent.Record.Group
-	if !kept.NewestSet.IsZero() {
-		v.Group.NewestSet = kept.NewestSet
-		v.Group.AgeSeconds = new(int64(max(0, v.now.Sub(kept.NewestSet)).Seconds()))
-	}
+	v.Group = groupWithSet(kept.NewestSet, v.now)
 	_, interval := intervalsOf(v)
 	// A group that is new, or has changed its direction or its members, gets the same time for its first set.
 	isRecent := func(at time.Time) bool { return v.now.Sub(at) <= group.MaxAge(interval.Duration()) }
-	isStarting := isRecent(kept.Since) || kept.Since.IsZero() && !standby.Agent.IsSilent && !primary.Agent.IsSilent
+	isStarting := isRecent(kept.Since) || kept.Since.IsZero()
+	isMissing := func(s *observe.Site) bool { return s.IsRead && s.Agent.IsSilent }
 	switch {
+	case isMissing(primary) || isMissing(standby):
+		// checkAgents reports that.
 	case sent.Refusal != "" && !primary.Agent.IsSilent:
 		v.addProblem("no set of its consistency group can be taken in %s: %s", primary.Cluster.Name,
 			records.QuoteAgent(sent.Refusal))
 	case isRecent(kept.NewestSet):
 	case isStarting:
-		v.addWarning("its consistency group is still waiting for a complete set. Until then, a forced failover gives " +
-			"the volumes data that may not fit together")
+		v.addWarning("its consistency group is waiting for a complete set. Until then, a forced failover only " +
+			"offers data that may not fit together, or an older recovery point")
 	default:
 		v.addProblem("its consistency group has had no complete set for more than three intervals. %s",
 			explainMissingSets(primary, standby))
@@ -80,11 +82,7 @@ func checkSets(v *verdict, primary, standby *observe.Site) {
 
 func explainMissingSets(primary, standby *observe.Site) string {
 	for _, s := range []*observe.Site{standby, primary} {
-		if s.IsRead && s.Agent.IsSilent {
-			return fmt.Sprintf("Check that the volume agent in %s runs, and is installed for pool %s", s.Cluster.Name,
-				s.PoolName)
-		}
-		if why := cmp.Or(s.Agent.Record.PointsProblem, s.Agent.Record.Group.Skipped); why != "" {
+		if why := s.Agent.Record.Group.Skipped; why != "" {
 			return fmt.Sprintf(`The volume agent in %s reports: "%s"`, s.Cluster.Name, records.QuoteAgent(why))
 		}
 	}

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -147,7 +148,7 @@ func checkPrimary(v *verdict, d observe.Direction) {
 	if s.Schedule == nil {
 		return
 	}
-	applied, promised := s.Schedule.Interval(), s.PromisedInterval()
+	applied, promised := cmp.Or(s.Schedule.SetsEvery, s.Schedule.Interval()), s.PromisedInterval()
 	switch {
 	case applied == 0:
 		v.addProblem("no schedule in %s takes snapshots of it: run volume protect", s.Cluster.Name)
@@ -160,7 +161,7 @@ func checkPrimary(v *verdict, d observe.Direction) {
 	if !standby.HasAPI() {
 		return
 	}
-	if applied != 0 && standby.HasPV() && standby.Interval() > applied {
+	if chosen := s.Schedule.Chosen(); chosen != 0 && standby.HasPV() && standby.Interval() > chosen {
 		v.addWarning("after a forced failover, %s would only take a snapshot every %s: run volume protect",
 			standby.Cluster.Name, standby.Interval())
 	}

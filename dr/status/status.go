@@ -63,8 +63,6 @@ type Status struct {
 	Disaster *Disaster `json:"forcedFailover,omitempty"`
 	// Group is only set for a volume in a consistency group.
 	Group *Group `json:"consistencyGroup,omitempty"`
-	// GroupAdvice is the one of the Warnings that suggests a consistency group, or empty.
-	GroupAdvice string `json:"-"`
 	// Differences are those of the Warnings that say how the standby differs from one that would be created today, and
 	// that nothing is going to correct.
 	Differences []string `json:"-"`

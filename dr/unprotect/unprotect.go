@@ -242,6 +242,9 @@ func (r Remover) EndMirroring(ctx context.Context, v *volume.Volume) error {
 		if err := change.RecordRestrictions(ctx, r.Runner, side, rbd.Restrictions{}); err != nil {
 			return err
 		}
+		if err := change.ForgetSets(ctx, r.Runner, side); err != nil {
+			return err
+		}
 		if err := change.ForgetRemap(ctx, r.Runner, side); err != nil {
 			return err
 		}

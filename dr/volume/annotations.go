@@ -16,6 +16,8 @@ type FailoverRecord struct {
 	ImageID  string       `json:"imageID"`
 	Snapshot uint64       `json:"snapshot"`
 	Data     rbd.DataTime `json:"data"`
+	// Set is the ID of the set that the volume has got its part of, or zero.
+	Set time.Time `json:"set,omitzero"`
 	// UnfinishedSnapshots are the names of the user snapshots whose data hadn't arrived.
 	UnfinishedSnapshots []string `json:"unfinishedSnapshots,omitempty"`
 	// PeerDemoted is when this cluster began to copy the demotion of the peer's image. It is zero if that image was

@@ -45,6 +45,8 @@ def image_needing_space(operation, args):
     """Returns the name of the image for which a request needs space, or None."""
     if operation in NEED_SPACE:
         return args[0]
+    if operation == "set_fallback":
+        return args[0][0]["name"]
     if operation in ("mirror", "schedule") and args[0] in ACTIONS_NEEDING_SPACE:
         return args[1]
     return None

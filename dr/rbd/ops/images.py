@@ -15,6 +15,7 @@ from ops.mirror_status import report_of
 from ops.objects import object_set_size
 from ops.omaps import omap_entries
 from ops.restrictions import restrictions_of
+from ops.set_labels import label_of
 from ops.trash_entries import trash_entries
 
 FEATURES = {"deep-flatten": rbd.RBD_FEATURE_DEEP_FLATTEN, "non-primary": rbd.RBD_FEATURE_NON_PRIMARY,
@@ -55,6 +56,7 @@ def describe_image(pool, image):
                            if snapshot["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER],
         "restrictions": restrictions_of(pool, image.id()),
         "map_options": metadata_value(image, "conf_rbd_default_map_options")[:MAX_MAP_OPTIONS],
+        "set_label": label_of(pool, image),
     }
     if image.data_pool_id() != pool.get_pool_id():
         description["data_pool"] = connection.cluster.pool_reverse_lookup(image.data_pool_id())
@@ -79,6 +81,7 @@ def describe_image(pool, image):
         elif states:
             links = [snapshot["mirror"]["mirror_peer_uuids"] for snapshot in snapshots if snapshot.get("mirror")]
             description["unlinked"] = not links[-1]
+            description["awaited"] = any(links[:-1])
     return description
 
 

@@ -18,6 +18,7 @@ from ops.full_pools import full_pools
 from ops.images import FIRST_KERNEL_WATCH, clients_of, mirror_snapshots
 from ops.omaps import omap, set_omap
 from ops.removal import make_writable
+from ops.set_labels import remove_stale_label
 from ops.snapshots import create_mirror_snapshot
 
 DELETE_DELAY_OPTION = "rbd_mirroring_delete_delay"
@@ -27,6 +28,8 @@ SCHEDULE_LEAD = 10
 # A mgr that is this many seconds late counts as stopped. Both times together must stay well below a minute, which is
 # the shortest interval and also the timeout of a request.
 SCHEDULE_GRACE = 30
+# An image without a schedule can get one at any time, whose shortest interval is this many seconds.
+UNSCHEDULED = 60
 
 
 def schedule_of(pool, image):
@@ -39,9 +42,20 @@ def schedule_of(pool, image):
     return next((json.loads(stored[level]) for level in levels if level in stored), [])
 
 
+def period_of(item):
+    """Returns the interval of an item of a schedule in seconds."""
+    return int(item["interval"][:-1]) * {"m": 60, "h": 3600, "d": 86400, "w": 604800}[item["interval"][-1]]
+
+
+def next_due(pool, image):
+    """Returns the Unix time of the image's next scheduled snapshot. It is in the past if that is unknown."""
+    now = int(time.time())
+    return min((last_due(item, now) + period_of(item) for item in schedule_of(pool, image)), default=now + UNSCHEDULED)
+
+
 def last_due(item, now):
     """Returns the last Unix time, up to now, at which the mgr runs an item of a schedule, or 0 if that is unknown."""
-    period = int(item["interval"][:-1]) * {"m": 60, "h": 3600, "d": 86400, "w": 604800}[item["interval"][-1]]
+    period = period_of(item)
     clock = re.search(r"(?:(\d{4})-(\d\d)-(\d\d).)?(\d\d):(\d\d):\d\d(?:([+-])(\d\d):(\d\d))?",
                       item.get("start_time") or "")
     if not clock:
@@ -100,6 +114,7 @@ def await_schedule(pool, name):
 
 def take_snapshot(pool, image):
     yield_to_schedule(pool, image)
+    remove_stale_label(pool, image)
     return create_mirror_snapshot(image)
 
 
@@ -110,6 +125,7 @@ def demote(pool, image):
             if not client["isMirror"]:
                 raise Failure("{name} at {address} has opened the image in the meantime. Run the command again when "
                               "nothing uses the volume".format(**client), errno.EBUSY)
+    remove_stale_label(pool, image)
     image.mirror_image_demote()
 
 

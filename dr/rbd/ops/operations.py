@@ -8,8 +8,8 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fencing, images, mapping, mirror_status, mirroring, objects, omaps, peer_keys,
-                 pools, preflight, removal, restore, restrictions, sets, transport, undeletion, verify)
+from ops import (clones, failover, fallbacks, fencing, images, mapping, mirror_status, mirroring, objects, omaps,
+                 peer_keys, pools, preflight, removal, restore, restrictions, sets, transport, undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -29,7 +29,7 @@ OPERATIONS = {function.__name__: function for function in (
 
     mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
 
-    sets.can_take_sets, sets.take_set,
+    sets.can_take_sets, sets.take_set, fallbacks.set_fallback,
 
     clones.clone, clones.keep, clones.grow, clones.flatten,
 

@@ -1,53 +1,85 @@
 """Taking mirror snapshots of several images that all have the data of the same instant."""
+from __future__ import annotations
+
 import concurrent.futures
 import errno
+import json
 import threading
 import time
+from typing import Any
 
+import rados
 import rbd
 
 from ops import connection
 from ops.execution import Failure, fail_if_caller_is_gone
 from ops.full_pools import never_waiting
-from ops.mirroring import yield_to_schedule
+from ops.images import mirror_snapshots
+from ops.mirroring import next_due, yield_to_schedule
+from ops.set_labels import write_label
 from ops.snapshots import create_mirror_snapshot
 
 # The writes to the other images wait for up to this many seconds while one client keeps its lock.
 LOCK_TIMEOUT = 2
 
 
-def can_take_sets(_):
+def can_take_sets(_: None) -> bool:
     """Returns whether librbd has the lock mode that makes other clients wait. With the other mode, their writes fail."""
     return hasattr(rbd, "RBD_LOCK_MODE_EXCLUSIVE_TRANSIENT")
 
 
-def take_set(_, members):
-    """Takes a mirror snapshot of each image at an instant at which none of them can be written.
+def format_time(seconds: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
-    members has the pool and the name of each image. Each one gets a thread, which takes the image's exclusive lock,
-    waits until all threads have theirs, takes the snapshot and closes the image. That releases the lock, which is safe
+
+def label_with_history(image: rbd.Image, member: dict[str, Any]) -> dict[str, Any]:
+    """Returns the member's label. It only keeps the previous set if the image is still as the caller has seen it."""
+    label = dict(member["label"])
+    previous = mirror_snapshots(image)[-1]["id"]
+    users = [entry for entry in image.list_snaps() if entry["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER]
+    if (previous, len(users), image.size()) != (label["previous"], label["userSnapshots"], member["size"]):
+        label.pop("previousSet", None)
+    return dict(label, previous=previous)
+
+
+def take_set(_: None, members: list[dict[str, Any]]) -> dict[str, Any]:
+    """Takes a labeled mirror snapshot of each image at an instant at which none of them can be written.
+
+    Each member gets a thread, which takes the image's exclusive lock and waits until all threads have theirs. It then
+    writes the label, takes the snapshot, removes the label and closes the image. That releases the lock, which is safe
     even while other threads are still at work, because their images stay as they were.
 
-    A kill leaves some ordinary mirror snapshots. The clients then wait for about 30 seconds until they break the locks.
+    A kill leaves some of the snapshots, and labels that expire before the next scheduled snapshot. The clients then
+    wait for about 30 seconds until they break the locks.
     """
-    locked_at = []
+    locked_at: list[int] = []
     opened = threading.Barrier(len(members))
     locked = threading.Barrier(len(members), action=lambda: locked_at.append(int(time.time())), timeout=LOCK_TIMEOUT)
 
-    def snapshot(member):
+    def take(pool: rados.Ioctx, image: rbd.Image, member: dict[str, Any]) -> int:
+        yield_to_schedule(pool, image)
+        due, cluster = next_due(pool, image), rbd.RBD().mirror_uuid_get(pool)
+        fail_if_caller_is_gone()
+        opened.wait()
+        image.lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE_TRANSIENT)
+        locked.wait()
+        # Halfway to the next scheduled snapshot, the clocks of the two clusters may differ the most in both directions.
+        times = {"set": format_time(locked_at[0]), "until": format_time((locked_at[0] + due) / 2)}
+        try:
+            write_label(pool, image, json.dumps(dict(label_with_history(image, member), mirrorUUID=cluster, **times)))
+            taken: int = create_mirror_snapshot(image)
+        finally:
+            write_label(pool, image, "")
+        if not image.is_exclusive_lock_owner():
+            raise Failure("another client has broken the lock of image " + member["image"])
+        return taken
+
+    def snapshot(member: dict[str, Any]) -> int | None:
         try:
             with connection.cluster.open_ioctx(member["pool"]) as pool, \
                     never_waiting(pool, "mirror", ["snapshot", member["image"]]), \
                     rbd.Image(pool, member["image"]) as image:
-                yield_to_schedule(pool, image)
-                fail_if_caller_is_gone()
-                opened.wait()
-                image.lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE_TRANSIENT)
-                locked.wait()
-                taken = {"id": create_mirror_snapshot(image), "size": image.size()}
-                if not image.is_exclusive_lock_owner():
-                    raise Failure("another client has broken the lock of image " + member["image"])
-                return taken
+                return take(pool, image, member)
         except threading.BrokenBarrierError:
             return None
         except Exception:
@@ -60,4 +92,4 @@ def take_set(_, members):
     if None in snapshots:
         raise Failure("a client has kept the lock of its image for more than {} seconds".format(LOCK_TIMEOUT),
                       errno.ETIMEDOUT)
-    return {"time": locked_at[0], "snapshots": snapshots}
+    return {"set": format_time(locked_at[0]), "snapshots": snapshots}

@@ -213,8 +213,9 @@ var keys = []Key{
 	{
 		Name: v1alpha1.ConsistencyGroupAnnotation, Place: Annotation,
 		Pattern: `true|false`, Allowed: "true or false",
-		Meaning: "On an application's namespace, whether its PVCs get data from the same instant in a forced failover.",
-		read:    notForTheManager,
+		Meaning: "On an application's namespace, whether its PVCs get data from the same instant in a forced " +
+			"failover. Two or more do by default, and a very large group needs true.",
+		read: notForTheManager,
 	},
 	{
 		Name: v1alpha1.FlattenClonesAnnotation, Place: Annotation,

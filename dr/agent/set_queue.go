@@ -1,0 +1,129 @@
+package agent
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// This file decides which groups get an attempt to take a set.
+
+const (
+	// An attempt that hasn't made the application wait is repeated after a quarter of the time for which the set has
+	// been due, within these limits.
+	minSetRetryDelay, maxSetRetryDelay = 2 * time.Second, 30 * time.Second
+	// extraSetDelay is the least time between a set and one that comes before its interval is over.
+	extraSetDelay = 30 * time.Second
+)
+
+// primaryGroup is a consistency group of which this cluster takes sets. It shares no object with a round.
+type primaryGroup struct {
+	namespace string
+	interval  rbd.Interval
+	members   []primaryMember
+	// seenAt is when the round began, and lastSet is the oldest of the sets that the members were last a part of.
+	seenAt, lastSet time.Time
+	// hasLostSet is true if the standby is about to have no set, or already has none, because of another snapshot or a
+	// restart of rbd-mirror.
+	hasLostSet bool
+	// hasFallback is true if sets have taken the place of all members' schedules.
+	hasFallback bool
+}
+
+type primaryMember struct {
+	side  volume.Side
+	isNew bool
+}
+
+// setProgress is what the attempts for one group have led to.
+type setProgress struct {
+	// served is when the last attempt began that has made the application wait, and ended is when the last one ended.
+	served, ended time.Time
+	// due is when the set that is still missing became due, or zero. nudged is when the mgr was last made to follow the
+	// fallback.
+	due, nudged time.Time
+	// err is why the last attempt has failed, and failingSince is the first of the failures in a row.
+	err          error
+	failingSince time.Time
+	isRunning    bool
+}
+
+// isDue returns whether the group gets an attempt. One that makes the application wait is only repeated in the next
+// interval.
+func (p setProgress) isDue(g primaryGroup, now time.Time) bool {
+	period := group.PeriodOf(g.namespace, g.interval, now)
+	// A set from the future shows that a clock has been wrong.
+	hasSet := !g.lastSet.Before(period) && !g.lastSet.After(now)
+	switch {
+	case p.isRunning:
+		return false
+	case !p.due.IsZero():
+		return now.Sub(p.ended) >= min(max(minSetRetryDelay, p.ended.Sub(p.due)/4), maxSetRetryDelay)
+	case !hasSet && p.served.Before(period):
+		return true
+	}
+	return g.hasLostSet && p.err == nil && g.seenAt.After(p.ended) && now.Sub(p.ended) >= extraSetDelay
+}
+
+// setQueue is what the rounds and TakeSets share, by namespace. The zero value is ready to use.
+type setQueue struct {
+	mu       sync.Mutex
+	groups   map[string]primaryGroup
+	progress map[string]setProgress
+	// slots has an element for each attempt that is under way.
+	slots chan struct{}
+}
+
+func (q *setQueue) replaceGroups(groups map[string]primaryGroup) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.groups = groups; q.progress == nil {
+		q.progress, q.slots = map[string]setProgress{}, make(chan struct{}, maxConcurrentSets)
+	}
+	maps.DeleteFunc(q.progress,
+		func(namespace string, p setProgress) bool { return groups[namespace].members == nil && !p.isRunning })
+}
+
+func (q *setQueue) progressOf(namespace string) setProgress {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.progress[namespace]
+}
+
+// begin marks the groups that are due as running, and returns them with the most overdue first.
+func (q *setQueue) begin(now time.Time) []primaryGroup {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	var due []primaryGroup
+	for namespace, g := range q.groups {
+		if p := q.progress[namespace]; p.isDue(g, now) {
+			if p.isRunning = true; p.due.IsZero() {
+				p.due = time.Now()
+			}
+			q.progress[namespace], due = p, append(due, g)
+		}
+	}
+	slices.SortFunc(due, func(a, b primaryGroup) int {
+		return a.lastSet.Add(a.interval.Duration()).Compare(b.lastSet.Add(b.interval.Duration()))
+	})
+	return due
+}
+
+// end stores the progress after an attempt that has ended with err.
+func (q *setQueue) end(namespace string, p setProgress, err error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	p.isRunning, p.ended, p.err = false, time.Now(), err
+	switch {
+	case err == nil:
+		p.failingSince = time.Time{}
+	case p.failingSince.IsZero():
+		p.failingSince = p.ended
+	}
+	q.progress[namespace] = p
+}

@@ -1,0 +1,90 @@
+package change
+
+import (
+	"context"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+// TakeSet takes a set of primary volumes in one namespace, and returns it. Their images have just been read, and
+// observe.CheckCanTakeSet and observe.CheckNodesReady have accepted them. every is the group's interval if the caller
+// goes on to replace the schedules, and otherwise zero.
+func TakeSet(ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd.Interval) (rbd.TakenSet, error) {
+	var taken rbd.TakenSet
+	err := r.Change(ctx, sides[0], "take a set of snapshots", func() error {
+		members, last := make([]rbd.SetMember, len(sides)), make([]records.LastSet, len(sides))
+		for i, s := range sides {
+			var err error
+			if last[i], _, err = records.LastSets.Get(ctx, s, s.ImageName); err != nil {
+				return err
+			}
+			label := group.Member{Image: s.Image, Last: last[i]}.Label(s.Claim.Namespace)
+			members[i] = rbd.SetMember{Pool: s.PoolName, Image: s.ImageName, Label: label, Size: s.Image.Size}
+			// The second of a set is its ID, so two sets can't share one.
+			if wait := time.Until(last[i].Set.Add(time.Second)); wait > 0 && wait <= time.Second {
+				time.Sleep(wait)
+			}
+		}
+		var err error
+		if taken, err = rbd.TakeSet(ctx, sides[0].Pool().Call, members); err != nil {
+			return err
+		}
+		changed := map[string]records.LastSet{}
+		for i, s := range sides {
+			if last[i].Set, last[i].Snapshot = taken.Set, taken.Snapshots[i]; every != 0 {
+				last[i].Interval = every
+			}
+			changed[s.Spec()] = last[i]
+		}
+		return forEachPool(sides, func(inPool []*volume.Side) error {
+			wanted := records.Omap{}
+			for _, s := range inPool {
+				records.LastSets.Set(wanted, s.ImageName, changed[s.Spec()])
+			}
+			return records.UpdateOmap(ctx, inPool[0], records.LastSets.Object, nil, wanted)
+		})
+	})
+	return taken, err
+}
+
+// PostponeSchedules gives the members of a group the fallback for a set of this time. Unless group.IsUrgent, the mgr
+// only follows that after the next call, so call it again with the same time when the next set is due.
+func PostponeSchedules(
+	ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd.Interval, set time.Time,
+) error {
+	return forEachPool(sides, func(inPool []*volume.Side) error {
+		var images []rbd.ScheduledImage
+		for _, s := range inPool {
+			images = append(images, rbd.ScheduledImage{Name: s.ImageName, ID: s.Image.ID})
+		}
+		return r.Change(ctx, inPool[0], "postpone the scheduled snapshots of its group", func() error {
+			return inPool[0].Pool().SetFallback(ctx, images, group.Fallback(every, set), group.IsUrgent(every))
+		})
+	})
+}
+
+// ForgetSets removes the record of an image's last set, if it has one. Its schedule must no longer be a fallback.
+func ForgetSets(ctx context.Context, r *run.Runner, s *volume.Side) error {
+	if _, exists, err := records.LastSets.Get(ctx, s, s.ImageName); !exists {
+		return err
+	}
+	return r.Change(ctx, s, "forget its last set", func() error { return records.LastSets.Delete(ctx, s, s.ImageName) })
+}
+
+func forEachPool(sides []*volume.Side, do func([]*volume.Side) error) error {
+	byPool := map[string][]*volume.Side{}
+	for _, s := range sides {
+		byPool[s.PoolName] = append(byPool[s.PoolName], s)
+	}
+	for _, inPool := range byPool {
+		if err := do(inPool); err != nil {
+			return err
+		}
+	}
+	return nil
+}

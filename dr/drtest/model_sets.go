@@ -1,0 +1,52 @@
+package drtest
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+)
+
+func (s *ModelSite) takeSet(members []rbd.SetMember) (rbd.TakenSet, error) {
+	taken := rbd.TakenSet{Set: time.Now().Add(s.ClockAhead).UTC().Truncate(time.Second)}
+	for _, member := range members {
+		i := s.open(member.Image)
+		if i == nil || !i.IsPrimary() {
+			return taken, ErrNoImage
+		}
+		label := member.Label
+		if label.Previous != i.Newest().ID {
+			label.Previous, label.PreviousSet = i.Newest().ID, time.Time{}
+		}
+		due := nextDue(rbd.ScheduleFor(s.Schedules, "pool", i.name), taken.Set)
+		label.Set, label.MirrorUUID, label.Until = taken.Set, s.name, taken.Set.Add(due.Sub(taken.Set)/2)
+		i.SetLabel = Encode(label)
+		taken.Snapshots = append(taken.Snapshots, s.Snapshot(i, "primary", "primary").ID)
+		if !s.LeavesLabels {
+			i.SetLabel = ""
+		}
+	}
+	return taken, nil
+}
+
+func (s *ModelSite) setFallback(images []rbd.ScheduledImage, item rbd.ScheduleItem) {
+	for _, i := range images {
+		s.Schedules = slices.DeleteFunc(s.Schedules, func(other rbd.Schedule) bool { return other.Image == i.Name })
+		s.Schedules = append(s.Schedules, rbd.Schedule{Pool: "pool", Image: i.Name, Items: []rbd.ScheduleItem{item}})
+	}
+}
+
+// nextDue returns the first time after the given one at which the mgr follows a schedule. Only a fallback keeps to its
+// start time, so that other tests don't depend on the time of day.
+func nextDue(schedule rbd.Schedule, after time.Time) time.Time {
+	every := schedule.Interval().Duration()
+	if len(schedule.Items) != 1 || !schedule.Items[0].MayBeFallback() {
+		return after.Add(every)
+	}
+	start, _ := time.Parse(time.RFC3339, schedule.Items[0].StartTime)
+	return after.Add(every - after.Sub(start)%every)
+}
+
+func isScheduleDue(schedule rbd.Schedule, newest rbd.Snapshot) bool {
+	return schedule.Interval() > 0 && time.Now().After(nextDue(schedule, rbd.ParseTime(newest.Timestamp)))
+}

@@ -1,0 +1,86 @@
+package group
+
+import (
+	"hash/crc32"
+	"slices"
+	"time"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
+)
+
+// This file decides when the primary cluster takes a set, and what its label may say about the set before.
+
+const (
+	// maxOffset limits how far a group's sets are from the times at which Ceph would take its snapshots.
+	maxOffset = 5 * time.Minute
+	// fallbackLead is how long before the fallback a set stops waiting for a slow member, so that it comes first.
+	fallbackLead = 30 * time.Second
+	// userSnapshotPatience is how long a set waits for a new user snapshot to go away, as that of a VolumeSnapshot does.
+	userSnapshotPatience = 15 * time.Second
+)
+
+// PeriodOf returns the start of the interval that a time is in. A group gets one set in each. The groups of a site
+// start at different times, so that they don't all make their applications wait for the same mons.
+func PeriodOf(namespace string, every rbd.Interval, at time.Time) time.Time {
+	period := int64(every.Duration().Seconds())
+	offset := int64(crc32.ChecksumIEEE([]byte(namespace))) % min(period, int64(maxOffset.Seconds()))
+	return time.Unix((at.Unix()-offset)/period*period+offset, 0)
+}
+
+// Member is a primary volume before a set.
+type Member struct {
+	Image rbd.Image
+	Last  records.LastSet
+	// IsNew is true while the standby has no complete copy.
+	IsNew bool
+}
+
+// IsAtSet returns whether no other mirror snapshot has followed the member's last set.
+func (m Member) IsAtSet() bool { return !m.Last.Set.IsZero() && m.Image.Newest().ID <= m.Last.Snapshot }
+
+func (m Member) hasNewUserSnapshot() bool {
+	return slices.ContainsFunc(m.Image.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID > m.Image.Newest().ID })
+}
+
+// HoldsUp returns whether the next set should wait for this member. due is when that set became due. A member that is
+// still receiving the last set would otherwise be left with nothing in common with the others.
+func (m Member) HoldsUp(every rbd.Interval, due, now time.Time) bool {
+	if m.hasNewUserSnapshot() && now.Sub(due) < userSnapshotPatience {
+		return true
+	}
+	taken := rbd.ParseTime(m.Image.Newest().Timestamp)
+	if m.IsAtSet() {
+		taken = m.Last.Set
+	}
+	return m.Image.IsAwaited && !m.IsNew && now.Before(FallbackAfter(every, taken).Add(-fallbackLead))
+}
+
+// Label returns the label for the member's next snapshot. It names the last set only if the snapshot that the copy
+// creates for the transfer is going to hold exactly that set.
+func (m Member) Label(namespace string) rbd.SetLabel {
+	newest := m.Image.Newest()
+	label := rbd.SetLabel{
+		Namespace: namespace, GlobalID: m.Image.Mirroring.GlobalID, Previous: newest.ID,
+		UserSnapshots: len(m.Image.UserSnapshots),
+	}
+	hasArrived := newest.ID == m.Last.Snapshot && !m.Image.IsAwaited && !m.Image.IsUnlinked
+	if hasArrived && !m.hasNewUserSnapshot() && m.Image.Size >= newest.Size {
+		label.PreviousSet = m.Last.Set
+	}
+	return label
+}
+
+// FallbackAfter returns when Ceph's schedule should take over, if nothing follows the snapshots of this time.
+func FallbackAfter(every rbd.Interval, taken time.Time) time.Time {
+	return taken.Add(MaxAge(every.Duration())).Truncate(time.Minute)
+}
+
+// Fallback returns the schedule of a member after the snapshots of this time. Up to Ceph 20, a schedule can't begin at
+// a date, so it needs a longer interval to stay silent.
+func Fallback(every rbd.Interval, taken time.Time) rbd.ScheduleItem {
+	return rbd.FallbackItem(rbd.Interval(MaxAge(every.Duration()).Minutes()), FallbackAfter(every, taken))
+}
+
+// IsUrgent returns whether the sets are too close together to wait until the mgr has read a new fallback by itself.
+func IsUrgent(every rbd.Interval) bool { return every.Duration() < 3*time.Minute }
