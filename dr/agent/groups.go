@@ -132,12 +132,15 @@ func (g *consistencyGroup) describePrimary(ctx context.Context, now time.Time) p
 
 		// A record that can't be read only leads to an attempt, which reports that.
 		last, _ := observe.LastSet(ctx, s)
+		// A rehearsal can take a set of some of the members.
+		isOfOtherSet := i > 0 && !last.Set.Equal(described.lastSet)
 		if i == 0 || last.Set.Before(described.lastSet) {
 			described.lastSet = last.Set
 		}
-		hasRestarted := standby.MirrorRestarted.After(last.Set) && standby.MirrorRestarted.Before(now)
+		isRecent := func(at time.Time) bool { return at.After(last.Set) && at.Before(now) }
+		hasRestarted := isRecent(standby.MirrorRestarted) || isRecent(standby.Agent.Record.Group.Failed)
 		isAtSet := group.Member{Image: s.Image, Last: last}.IsAtSet()
-		described.hasLostSet = described.hasLostSet || hasRestarted || !isAtSet
+		described.hasLostSet = described.hasLostSet || hasRestarted || isOfOtherSet || !isAtSet
 		schedule := v.seen.Sites[0].Schedule
 		described.hasFallback = described.hasFallback && schedule != nil && schedule.IsFallback()
 	}
@@ -213,6 +216,9 @@ func (v *agentVolume) groupRecord(newestSet, now time.Time) records.Group {
 	default:
 		last := records.ImageIn(v.pool.Records, v.From.ImageName, v.From.Image.Mirroring.GlobalID).Group
 		record.NewestSet, record.Since, record.Skipped = newestSet, last.Since, messageOf(v.group.skipped)
+		if record.Failed = last.Failed; v.From.Image.Report.IsError() {
+			record.Failed = now.UTC().Truncate(time.Second)
+		}
 		if hasLostSet := newestSet.Before(last.NewestSet); hasLostSet || last.Since.IsZero() {
 			record.Since = now.UTC().Truncate(time.Second)
 		}

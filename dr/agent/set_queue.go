@@ -17,7 +17,8 @@ const (
 	// An attempt that hasn't made the application wait is repeated after a quarter of the time for which the set has
 	// been due, within these limits.
 	minSetRetryDelay, maxSetRetryDelay = 2 * time.Second, 30 * time.Second
-	// extraSetDelay is the least time between a set and one that comes before its interval is over.
+	// extraSetDelay is the least time between a set and one that comes before its interval is over. It doubles with
+	// each of those, so that a tool which keeps taking snapshots doesn't keep making the application wait.
 	extraSetDelay = 30 * time.Second
 )
 
@@ -47,6 +48,10 @@ type setProgress struct {
 	// due is when the set that is still missing became due, or zero. nudged is when the mgr was last made to follow the
 	// fallback.
 	due, nudged time.Time
+	// postponed is the time of the set that the fallback was last given for.
+	postponed time.Time
+	// extras is the number of sets beyond the first in the period of the last one.
+	extras int
 	// err is why the last attempt has failed, and failingSince is the first of the failures in a row.
 	err          error
 	failingSince time.Time
@@ -67,7 +72,15 @@ func (p setProgress) isDue(g primaryGroup, now time.Time) bool {
 	case !hasSet && p.served.Before(period):
 		return true
 	}
-	return g.hasLostSet && p.err == nil && g.seenAt.After(p.ended) && now.Sub(p.ended) >= extraSetDelay
+	return g.hasLostSet && p.err == nil && g.seenAt.After(p.ended) && now.Sub(p.ended) >= extraSetDelay<<p.extras
+}
+
+// serve notes an attempt that makes the application wait.
+func (p *setProgress) serve(g primaryGroup, now time.Time) {
+	if p.extras++; p.served.Before(group.PeriodOf(g.namespace, g.interval, now)) {
+		p.extras = 0
+	}
+	p.served, p.due = now, time.Time{}
 }
 
 // setQueue is what the rounds and TakeSets share, by namespace. The zero value is ready to use.

@@ -1,9 +1,11 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -50,7 +52,8 @@ func (a *Agent) attemptSet(ctx context.Context, g primaryGroup, p *setProgress, 
 	if err != nil {
 		return err
 	}
-	needsNudge := g.hasFallback && !group.IsUrgent(g.interval) && now.Sub(p.nudged) >= g.interval.Duration()/2
+	needsNudge := g.hasFallback && group.IsPostponedLazily(g.interval) &&
+		now.Sub(p.nudged) >= g.interval.Duration()/2
 	if isHeldUp && !needsNudge {
 		return nil
 	}
@@ -63,7 +66,7 @@ func (a *Agent) attemptSet(ctx context.Context, g primaryGroup, p *setProgress, 
 		}
 		if needsNudge {
 			// Until this has worked, the mgr can take a snapshot earlier than the label of the set would say.
-			if err := change.PostponeSchedules(ctx, r, sides, g.interval, lastSet); err != nil {
+			if err := change.PostponeSchedules(ctx, r, sides, g.interval, lastSet, false); err != nil {
 				return err
 			}
 			p.nudged = now
@@ -71,12 +74,16 @@ func (a *Agent) attemptSet(ctx context.Context, g primaryGroup, p *setProgress, 
 		if isHeldUp {
 			return nil
 		}
-		p.served, p.due = now, time.Time{}
+		p.serve(g, now)
 		taken, err := change.TakeSet(ctx, r, sides, g.interval)
 		if err != nil {
 			return err
 		}
-		return change.PostponeSchedules(ctx, r, sides, g.interval, taken.Set)
+		// The schedules follow the agent's last set, and a rehearsal can have taken one since.
+		before := slices.MinFunc([]time.Time{lastSet, cmp.Or(p.postponed, lastSet)}, time.Time.Compare)
+		p.postponed = taken.Set
+		return change.PostponeSchedules(ctx, r, sides, g.interval, taken.Set,
+			group.IsUrgent(g.interval, before, taken.Set))
 	})
 }
 

@@ -23,6 +23,14 @@ func EnsureSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rb
 	if current.Interval() == every && !slices.ContainsFunc(current.Items, lacksStart) && !current.IsFallback() {
 		return nil
 	}
+	if current.IsFallback() && s.Image.SetLabel != "" {
+		// A killed agent has left a label that only expires in time for the fallback.
+		err := r.Change(ctx, s, "remove the label of an unfinished set",
+			func() error { return s.Pool().SetMetadata(ctx, s.ImageName, rbd.SetLabelKey, "") })
+		if err != nil {
+			return err
+		}
+	}
 	// The new item comes first, so that an interruption doesn't leave the image without a schedule.
 	if err := AddSchedule(ctx, r, s, every); err != nil {
 		return err

@@ -52,10 +52,10 @@ func TakeSet(ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd
 	return taken, err
 }
 
-// PostponeSchedules gives the members of a group the fallback for a set of this time. Unless group.IsUrgent, the mgr
-// only follows that after the next call, so call it again with the same time when the next set is due.
+// PostponeSchedules gives the members of a group the fallback for a set of this time. Unless isUrgent is true, the
+// mgr only follows that after the next call, so call it again with the same time when the next set is due.
 func PostponeSchedules(
-	ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd.Interval, set time.Time,
+	ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd.Interval, set time.Time, isUrgent bool,
 ) error {
 	return forEachPool(sides, func(inPool []*volume.Side) error {
 		var images []rbd.ScheduledImage
@@ -63,7 +63,7 @@ func PostponeSchedules(
 			images = append(images, rbd.ScheduledImage{Name: s.ImageName, ID: s.Image.ID})
 		}
 		return r.Change(ctx, inPool[0], "postpone the scheduled snapshots of its group", func() error {
-			return inPool[0].Pool().SetFallback(ctx, images, group.Fallback(every, set), group.IsUrgent(every))
+			return inPool[0].Pool().SetFallback(ctx, images, group.Fallback(every, set), isUrgent)
 		})
 	})
 }

@@ -107,6 +107,9 @@ type ModelImage struct {
 	// isOpen is true while the mirror daemon has the image open, and HasClient while another client has.
 	isOpen, HasClient bool
 	NeedsResync       bool
+	// copiedFallback is a schedule that the mgr doesn't follow yet, and copiedAt is when it was written.
+	copiedFallback *rbd.ScheduleItem
+	copiedAt       time.Time
 	// isStalled is true if its transfers stop halfway.
 	isStalled bool
 	// received is the ID of the newest snapshot that the peer has received.

@@ -29,11 +29,27 @@ func (s *ModelSite) takeSet(members []rbd.SetMember) (rbd.TakenSet, error) {
 	return taken, nil
 }
 
-func (s *ModelSite) setFallback(images []rbd.ScheduledImage, item rbd.ScheduleItem) {
-	for _, i := range images {
-		s.Schedules = slices.DeleteFunc(s.Schedules, func(other rbd.Schedule) bool { return other.Image == i.Name })
-		s.Schedules = append(s.Schedules, rbd.Schedule{Pool: "pool", Image: i.Name, Items: []rbd.ScheduleItem{item}})
+// setFallback is as lazy as the mgr, which only follows a copied entry after a command that comes a minute later.
+func (s *ModelSite) setFallback(images []rbd.ScheduledImage, item rbd.ScheduleItem, isUrgent bool) {
+	for _, i := range s.Images {
+		if i.copiedFallback != nil && time.Since(i.copiedAt) >= time.Minute {
+			s.replaceSchedule(i, *i.copiedFallback)
+		}
 	}
+	for n, image := range images {
+		i := s.Images[image.Name]
+		if n == 0 || isUrgent || rbd.ScheduleFor(s.Schedules, "pool", i.name).Interval() != item.Every() {
+			s.replaceSchedule(i, item)
+		} else {
+			i.copiedFallback, i.copiedAt = &item, time.Now()
+		}
+	}
+}
+
+func (s *ModelSite) replaceSchedule(i *ModelImage, item rbd.ScheduleItem) {
+	s.Schedules = slices.DeleteFunc(s.Schedules, func(other rbd.Schedule) bool { return other.Image == i.name })
+	s.Schedules = append(s.Schedules, rbd.Schedule{Pool: "pool", Image: i.name, Items: []rbd.ScheduleItem{item}})
+	i.copiedFallback = nil
 }
 
 // nextDue returns the first time after the given one at which the mgr follows a schedule. Only a fallback keeps to its

@@ -240,8 +240,10 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return !s.HasOldLibrary, nil
 	case "take_set":
 		return s.takeSet(args[0].([]rbd.SetMember))
+	case "clock":
+		return time.Now().Add(s.ClockAhead).UTC().Truncate(time.Second), nil
 	case "set_fallback":
-		s.setFallback(args[0].([]rbd.ScheduledImage), args[1].(rbd.ScheduleItem))
+		s.setFallback(args[0].([]rbd.ScheduledImage), args[1].(rbd.ScheduleItem), args[2].(bool))
 	case "is_way_back_closed":
 		return s.IsClosed, nil
 	case "transport":
@@ -263,6 +265,9 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		if s.open(words[3]) == nil && s.Images[words[3]] != nil {
 			// The mgr can't find a hidden image by its name.
 			return nil, ErrNoImage
+		}
+		if i := s.open(words[3]); i != nil {
+			i.copiedFallback = nil
 		}
 		return s.poolCommand("mirror snapshot schedule "+name, cmp.Or(s.aliases[words[3]], words[3]), words[4:6])
 	case "omap":
@@ -369,6 +374,9 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 	case "metadata":
 		return i.Metadata, nil
 	case "set_metadata":
+		if args[0] == rbd.SetLabelKey {
+			i.SetLabel = args[1].(string)
+		}
 		i.Metadata[args[0].(string)] = args[1].(string)
 		maps.DeleteFunc(i.Metadata, func(_, value string) bool { return value == "" })
 	case "enable_lock":

@@ -107,12 +107,9 @@ func (f *fence) remove(ctx context.Context, blockers map[string]blocker) {
 		if time.Since(f.restarted[namespace]) < promotionTimeout {
 			continue
 		}
-		isFirst := f.restarted[namespace].IsZero()
 		f.restarted[namespace] = time.Now()
 		err := f.Change(ctx, b.image, "unblock the promotion by restarting rbd-mirror", func() error {
-			if isFirst {
-				f.recordRun(ctx, b.image)
-			}
+			f.recordRuns(ctx, b.image)
 			return b.image.RbdMirror().Kill(ctx)
 		})
 		if addresses := sets.List(b.addresses); err == nil {
@@ -125,19 +122,30 @@ func (f *fence) remove(ctx context.Context, blockers map[string]blocker) {
 	}
 }
 
-// recordRun notes in each pool of the side's Ceph cluster for how long its rbd-mirror has been running, so that the
+// recordRuns notes in each pool of the side's Ceph cluster for how long its rbd-mirror has been running, so that the
 // restart doesn't cost the groups that fail over later their sets.
-func (f *fence) recordRun(ctx context.Context, s *volume.Side) {
+func (f *fence) recordRuns(ctx context.Context, s *volume.Side) {
 	for _, pool := range s.Cluster.Pools() {
 		if pool.RookNamespace != s.RookNamespace || !observe.HasSets(ctx, pool) {
 			continue
 		}
-		restarts, err := observe.ReadRestarts(ctx, pool)
-		if err == nil {
-			err = records.FencedRuns.Put(ctx, pool, "", records.MirrorRun{Started: restarts.Last, Ended: time.Now()})
-		}
-		if err != nil {
+		if err := recordRun(ctx, pool); err != nil {
 			f.Warn("the consistency groups in pool %s that fail over later won't get their sets: %v", pool.PoolName, err)
 		}
 	}
+}
+
+func recordRun(ctx context.Context, pool *volume.Side) error {
+	const keptRuns = 8
+	restarts, err := observe.ReadRestarts(ctx, pool)
+	if err != nil {
+		return err
+	}
+	// The end is compared with the times of snapshots, and the user's own clock can be far off.
+	now, err := rbd.Clock(ctx, pool.Pool().Call)
+	if err != nil {
+		return err
+	}
+	runs := append(restarts.Fenced, records.MirrorRun{Started: restarts.Last, Ended: now})
+	return records.FencedRuns.Put(ctx, pool, "", runs[max(0, len(runs)-keptRuns):])
 }

@@ -31,18 +31,21 @@ type Part struct {
 type Restarts struct {
 	// Last is when the daemon last started or was killed.
 	Last time.Time
-	// Fenced is the run of the daemon that a forced failover has ended, or zero. That restart doesn't count against the
-	// snapshots from before it, so that the namespaces which fail over later still have their sets.
-	Fenced records.MirrorRun
+	// Fenced are the runs of the daemon that forced failovers have ended, from the oldest to the newest. Such a restart
+	// doesn't count against the snapshots from before it, so that the namespaces which fail over later keep their sets.
+	Fenced []records.MirrorRun
+	// Failed is when the daemon was last seen to have given up on this copy. Its next attempt is like a restart.
+	Failed time.Time
 }
 
-// hasRunSince returns whether the same daemon has been running since a time, and has created the snapshot.
+// hasRunSince returns whether the same daemon has been copying since a time, and has created the snapshot.
 func (r Restarts) hasRunSince(since time.Time, s rbd.Snapshot) bool {
-	started := r.Last
-	if !rbd.ParseTime(s.Timestamp).After(r.Fenced.Ended) {
-		started = r.Fenced.Started
+	for _, run := range r.Fenced {
+		if !rbd.ParseTime(s.Timestamp).After(run.Ended) {
+			return run.Started.Before(since) && (r.Failed.Before(since) || r.Failed.After(run.Ended))
+		}
 	}
-	return started.Before(since)
+	return r.Last.Before(since) && r.Failed.Before(since)
 }
 
 // PartsOf returns the parts of sets that a copy is certain to hold, from the oldest to the newest. namespace is that of

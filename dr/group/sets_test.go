@@ -111,12 +111,14 @@ func TestSlowMemberDelaysTheOthersByThreeIntervalsAtMost(t *testing.T) {
 		g.Pass(11*time.Minute, nil)
 		common := newestSet(g)
 		g.Stall(true, "b")
+		before := len(w.East.Image("b").Snapshots)
 		var longest time.Duration
 		g.Pass(45*time.Minute, func() {
 			if longest = max(longest, ageOfSnapshot(w, "a")); time.Since(common) < 18*time.Minute {
 				require.Equal(t, common, newestSet(g), "the next set waits for b")
 			}
 		})
+		require.LessOrEqual(t, len(w.East.Image("b").Snapshots), before+4, "Ceph's schedule has stayed silent")
 		require.InDelta(t, 14, longest.Minutes(), 1)
 		require.Equal(t, status.Problem, g.OfWest.Status("a").State)
 
@@ -156,7 +158,16 @@ func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
 	for name, begin := range map[string]func(*drtest.Group){
 		"an admin takes a snapshot": func(g *drtest.Group) { g.MirrorAll("b") },
 		"rbd-mirror restarts":       func(g *drtest.Group) { g.RestartMirrorPod() },
-		"a volume joins":            func(g *drtest.Group) { join(g, "c") },
+		"rbd-mirror gives up on a copy for a while": func(g *drtest.Group) {
+			g.Model.Edit(func() {
+				g.Model.West.IsMirrorStopped = true
+				g.Model.West.Images[drtest.ImageOf("b")].Report = rbd.Report{State: "up+error"}
+			})
+			g.OfWest.RunRound()
+			require.NoError(t, g.West.StartMirror(t.Context()))
+			time.Sleep(time.Second)
+		},
+		"a volume joins": func(g *drtest.Group) { join(g, "c") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -177,6 +188,16 @@ func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestToolThatKeepsTakingSnapshotsDoesNotKeepPausingTheApplication(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		w.Command().Must(drtest.ProtectEvery("1d"))
+		g.Pass(time.Hour, func() { w.East.RBD("mirror image snapshot pool/%s", drtest.ImageOf("a")) })
+		sets := volume.Filter(g.OfEast.VolumeWrites(), func(write string) bool { return write == "east: take_set" })
+		require.InDelta(t, 10, len(sets), 5)
+	})
 }
 
 func TestSetIsGivenUpInsteadOfRiskingAWriteAndTheScheduleReturns(t *testing.T) {

@@ -49,11 +49,12 @@ func (m Member) HoldsUp(every rbd.Interval, due, now time.Time) bool {
 	if m.hasNewUserSnapshot() && now.Sub(due) < userSnapshotPatience {
 		return true
 	}
-	taken := rbd.ParseTime(m.Image.Newest().Timestamp)
+	// Without a set to wait for, the ordinary schedule can keep a slow member busy for ever.
+	limit := due.Add(MaxAge(every.Duration()) - every.Duration())
 	if m.IsAtSet() {
-		taken = m.Last.Set
+		limit = FallbackAfter(every, m.Last.Set)
 	}
-	return m.Image.IsAwaited && !m.IsNew && now.Before(FallbackAfter(every, taken).Add(-fallbackLead))
+	return m.Image.IsAwaited && !m.IsNew && now.Before(limit.Add(-fallbackLead))
 }
 
 // Label returns the label for the member's next snapshot. It names the last set only if the snapshot that the copy
@@ -82,5 +83,14 @@ func Fallback(every rbd.Interval, taken time.Time) rbd.ScheduleItem {
 	return rbd.FallbackItem(rbd.Interval(MaxAge(every.Duration()).Minutes()), FallbackAfter(every, taken))
 }
 
-// IsUrgent returns whether the sets are too close together to wait until the mgr has read a new fallback by itself.
-func IsUrgent(every rbd.Interval) bool { return every.Duration() < 3*time.Minute }
+// reloadTime is how long the mgr may need to read a new fallback by itself.
+const reloadTime = 90 * time.Second
+
+// IsUrgent returns whether the fallback of the set before can be due until the mgr follows that of this set. That
+// usually happens when the next set is due.
+func IsUrgent(every rbd.Interval, before, set time.Time) bool {
+	return FallbackAfter(every, before).Sub(set) < every.Duration()+reloadTime || !IsPostponedLazily(every)
+}
+
+// IsPostponedLazily returns whether the sets are far enough apart for the mgr to read each new fallback in between.
+func IsPostponedLazily(every rbd.Interval) bool { return every.Duration() >= 2*reloadTime }

@@ -93,9 +93,13 @@ func LastSet(ctx context.Context, s *volume.Side) (records.LastSet, error) {
 	return records.LastSets.Lookup(stored, s.ImageName), err
 }
 
-// Restarts is like ReadRestarts, but only reads that once.
+// Restarts is like ReadRestarts, but only reads each pool once.
 func Restarts(ctx context.Context, s *volume.Side) (group.Restarts, error) {
-	return Once(s, "restarts for "+s.PoolName, func() (group.Restarts, error) { return ReadRestarts(ctx, s) })
+	restarts, err := Once(s, "restarts for "+s.PoolName,
+		func() (group.Restarts, error) { return ReadRestarts(ctx, s) })
+	stored, recordsErr := Omap(ctx, s, records.Images.Object)
+	restarts.Failed = records.Images.Lookup(stored, s.ImageName).Group.Failed
+	return restarts, cmp.Or(err, recordsErr)
 }
 
 // ReadRestarts returns what the cluster of a copy knows about the starts of its rbd-mirror.
@@ -104,8 +108,9 @@ func ReadRestarts(ctx context.Context, s *volume.Side) (group.Restarts, error) {
 	// The agent remembers a pod that is gone.
 	heartbeat, _, heartbeatErr := records.Heartbeats.Get(ctx, s, "")
 	fenced, _, fencedErr := records.FencedRuns.Get(ctx, s, "")
-	return group.Restarts{Last: latest(last, heartbeat.MirrorRestarted), Fenced: fenced},
-		cmp.Or(err, heartbeatErr, fencedErr)
+	record, _, recordErr := records.Images.Get(ctx, s, s.ImageName)
+	return group.Restarts{Last: latest(last, heartbeat.MirrorRestarted), Fenced: fenced, Failed: record.Group.Failed},
+		cmp.Or(err, heartbeatErr, fencedErr, recordErr)
 }
 
 // Parts returns the parts of sets that a copy of the side's volume holds.

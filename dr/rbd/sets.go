@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// SetLabelKey is the key of a SetLabel in the metadata of an image.
+const SetLabelKey = "rook-clusterset.io/set"
+
 // SetLabel marks a mirror snapshot as a part of a set. The image has it in its metadata while the snapshot is taken,
 // so rbd-mirror gives it to the copy at the end of that transfer, and removes it at the end of the next one.
 type SetLabel struct {
@@ -75,4 +78,9 @@ type ScheduledImage struct {
 // follows that after the first call that comes more than a minute later, unless isUrgent is true. That is much cheaper.
 func (p Pool) SetFallback(ctx context.Context, images []ScheduledImage, item ScheduleItem, isUrgent bool) error {
 	return p.do(ctx, "set_fallback", images, item, isUrgent)
+}
+
+// Clock returns the time in the cluster, to the second.
+func Clock(ctx context.Context, call Caller) (time.Time, error) {
+	return ask[time.Time](ctx, Pool{Call: call}, "clock")
 }

@@ -59,6 +59,12 @@ func (d Daemon) LastRestart(ctx context.Context) (time.Time, error) {
 			if running := status.State.Running; running != nil {
 				times = append(times, running.StartedAt.UTC())
 			}
+			// A daemon that keeps crashing is rarely seen running.
+			for _, state := range []corev1.ContainerState{status.State, status.LastTerminationState} {
+				if state.Terminated != nil {
+					times = append(times, state.Terminated.StartedAt.UTC())
+				}
+			}
 		}
 	}
 	return slices.MaxFunc(times, time.Time.Compare), err

@@ -31,6 +31,8 @@ type Group struct {
 	// Since is when the cluster began to wait for sets, or last lost its newest one.
 	NewestSet time.Time `json:"newestSet,omitzero"`
 	Since     time.Time `json:"since,omitzero"`
+	// Failed is when rbd-mirror was last seen to report an error for the copy.
+	Failed time.Time `json:"failed,omitzero"`
 }
 
 // MirrorRun is the time for which one rbd-mirror daemon has been running.

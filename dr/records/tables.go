@@ -74,6 +74,6 @@ var (
 var (
 	// LastSets describes each primary image in a group, by its name. The agent and volume rehearse write it.
 	LastSets = Table[LastSet]{Object: v1alpha1.SetsObject, Prefix: "last/"}
-	// FencedRuns has one record, whose key is empty. A forced failover writes it before it restarts rbd-mirror.
-	FencedRuns = Table[MirrorRun]{Object: v1alpha1.SetsObject, Prefix: "fenced"}
+	// FencedRuns has one record, whose key is empty. A forced failover adds to it before it restarts rbd-mirror.
+	FencedRuns = Table[[]MirrorRun]{Object: v1alpha1.SetsObject, Prefix: "fenced"}
 )

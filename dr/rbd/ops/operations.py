@@ -29,7 +29,7 @@ OPERATIONS = {function.__name__: function for function in (
 
     mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
 
-    sets.can_take_sets, sets.take_set, fallbacks.set_fallback,
+    sets.can_take_sets, sets.take_set, sets.clock, fallbacks.set_fallback,
 
     clones.clone, clones.keep, clones.grow, clones.flatten,
 

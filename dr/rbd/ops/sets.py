@@ -32,6 +32,15 @@ def format_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
+def clock(_: None) -> str:
+    return format_time(time.time())
+
+
+def fail_unless_locked(image: rbd.Image, name: str) -> None:
+    if not image.is_exclusive_lock_owner():
+        raise Failure("another client has broken the lock of image " + name)
+
+
 def label_with_history(image: rbd.Image, member: dict[str, Any]) -> dict[str, Any]:
     """Returns the member's label. It only keeps the previous set if the image is still as the caller has seen it."""
     label = dict(member["label"])
@@ -65,13 +74,14 @@ def take_set(_: None, members: list[dict[str, Any]]) -> dict[str, Any]:
         locked.wait()
         # Halfway to the next scheduled snapshot, the clocks of the two clusters may differ the most in both directions.
         times = {"set": format_time(locked_at[0]), "until": format_time((locked_at[0] + due) / 2)}
+        # Whoever breaks the lock from here on blocklists this client first, so that the snapshot fails.
+        fail_unless_locked(image, member["image"])
         try:
             write_label(pool, image, json.dumps(dict(label_with_history(image, member), mirrorUUID=cluster, **times)))
             taken: int = create_mirror_snapshot(image)
         finally:
             write_label(pool, image, "")
-        if not image.is_exclusive_lock_owner():
-            raise Failure("another client has broken the lock of image " + member["image"])
+        fail_unless_locked(image, member["image"])
         return taken
 
     def snapshot(member: dict[str, Any]) -> int | None:
