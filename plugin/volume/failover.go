@@ -34,7 +34,7 @@ func failoverCommand() *cobra.Command {
 			"newest complete copy of each volume is, and asks for confirmation. Everything written after that copy " +
 			"is lost. The first cluster isn't demoted, so keep the application from running there. If the " +
 			"image of a volume has been deleted, the command offers its copy from the trash. The volumes of a " +
-			"consistency group get the data of its newest set instead of their newest copies.\n" +
+			"namespace are a consistency group, and get the data of the newest set that all of them have.\n" +
 			"A forced failover asks separately about each kind of doubt, and leaves a volume alone unless you accept " +
 			"its doubts. --yes doesn't do that, but --accept does. A volume is outdated if the first cluster took " +
 			"it over earlier and the second one hasn't been resynced, in-use if the first cluster answers and a pod " +

@@ -23,8 +23,6 @@ const status = "kubectl rook-clusterset volume status east west"
 
 func keepSets(s scene) {
 	createDatabase(s, "postgresql-with-log.yaml")
-	s.east.waitForText("get events --field-selector reason=NoConsistencyGroup", "pod db-0 uses several")
-	s.RunPages("group-annotate")
 	s.Eventually(status + " | grep 'has an RPO of'")
 	awaitNewSet(s)
 	s.Eventually(status)
