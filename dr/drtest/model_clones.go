@@ -1,7 +1,6 @@
 package drtest
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -9,11 +8,16 @@ import (
 )
 
 func (s *ModelSite) descendantsOf(i *ModelImage) []string {
-	found := slices.Clone(i.Descendants)
-	for _, name := range slices.Sorted(maps.Keys(s.Images)) {
-		if child := s.Images[name]; child.parent == i {
-			found = append(append(found, "pool/"+name), s.descendantsOf(child)...)
+	var children []string
+	for name, child := range s.Images {
+		if child.parent == i {
+			children = append(children, name)
 		}
+	}
+	slices.Sort(children)
+	found := slices.Clone(i.Descendants)
+	for _, name := range children {
+		found = append(append(found, "pool/"+name), s.descendantsOf(s.Images[name])...)
 	}
 	return found
 }

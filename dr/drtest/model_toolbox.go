@@ -13,8 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/labels"
-
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -299,8 +297,7 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		}
 		return versions, nil
 	case "set_omap":
-		s.Omaps[name] = labels.Merge(s.Omaps[name], args[1].(map[string]string))
-		maps.DeleteFunc(s.Omaps[name], func(_, value string) bool { return value == "" })
+		s.setOmap(name, args[1].(map[string]string))
 	case "remove_object":
 		delete(s.Omaps, name)
 	case "images":
@@ -342,6 +339,19 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.onImage(ctx, request.Operation, s.open(name), args[1:])
 	}
 	return nil, nil
+}
+
+func (s *ModelSite) setOmap(object string, entries map[string]string) {
+	if s.Omaps[object] == nil {
+		s.Omaps[object] = map[string]string{}
+	}
+	for key, value := range entries {
+		if value == "" {
+			delete(s.Omaps[object], key)
+		} else {
+			s.Omaps[object][key] = value
+		}
+	}
 }
 
 func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage, args []any) (any, error) {
