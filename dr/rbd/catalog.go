@@ -3,7 +3,6 @@ package rbd
 import (
 	"context"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -58,6 +57,10 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	if err != nil {
 		return err
 	}
+	isReplaying := map[string]bool{}
+	for _, id := range replaying {
+		isReplaying[id] = true
+	}
 	now := time.Now()
 	entries := maps.Clone(c.entries)
 	if entries == nil {
@@ -70,7 +73,7 @@ func (c *Catalog) Update(ctx context.Context, p Pool) error {
 	for name, version := range versions {
 		earlier := c.entries[name]
 		// A report changes without its image.
-		hasStaleReport := !earlier.Image.IsPrimary() && !slices.Contains(replaying, earlier.Image.ID)
+		hasStaleReport := !earlier.Image.IsPrimary() && !isReplaying[earlier.Image.ID]
 		if earlier.isCurrent(version, now) && !hasStaleReport {
 			continue
 		}
