@@ -108,16 +108,15 @@ func (v *Volume) CanBind(claim *corev1.PersistentVolumeClaim) bool {
 	if awaitsInitialization(claim) {
 		return false
 	}
-	return !slices.ContainsFunc(v.Cluster.Volumes, func(other corev1.PersistentVolume) bool {
-		return refersTo(&other, claim) && belongTogether(&other, claim)
+	return !slices.ContainsFunc(v.Cluster.volumesFor(claim.Namespace), func(other *corev1.PersistentVolume) bool {
+		return refersTo(other, claim) && belongTogether(other, claim)
 	})
 }
 
 // isNameTaken returns whether the volume's PersistentVolume has yet to be created, but another one already has its
 // name.
 func (v *Volume) isNameTaken() bool {
-	hasName := func(pv corev1.PersistentVolume) bool { return pv.Name == v.PV.Name }
-	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, hasName)
+	return !v.HasPV() && v.Cluster.volumeNamed(v.PV.Name) != nil
 }
 
 // refersTo returns whether a PersistentVolume is bound to, or reserved for, a PVC with this namespace and name.

@@ -23,7 +23,8 @@ type Inventory struct {
 	Client client.Client
 
 	// Claims only contains the PVCs in the namespace that was passed to Read. It is nil until Read succeeds.
-	Claims  map[types.NamespacedName]*corev1.PersistentVolumeClaim
+	Claims map[types.NamespacedName]*corev1.PersistentVolumeClaim
+	// Volumes must be complete before a Volume is used, because they are only indexed once.
 	Volumes []corev1.PersistentVolume
 	Classes []storagev1.StorageClass
 	// CannotReadSecrets is true if the client isn't allowed to read Secrets, so that no function tries to.
@@ -89,6 +90,32 @@ func Once[T any](i *Inventory, key string, fetch func() (T, error)) (T, error) {
 	stored, _ := i.results.LoadOrStore(key, sync.OnceValues(fetch))
 	result, _ := stored.(func() (T, error))
 	return result()
+}
+
+// volumeNamed returns one of the Volumes, or nil.
+func (i *Inventory) volumeNamed(name string) *corev1.PersistentVolume {
+	byName, _ := Once(i, "PersistentVolumes by name", func() (map[string]*corev1.PersistentVolume, error) {
+		byName := map[string]*corev1.PersistentVolume{}
+		for n := range i.Volumes {
+			byName[i.Volumes[n].Name] = &i.Volumes[n]
+		}
+		return byName, nil
+	})
+	return byName[name]
+}
+
+// volumesFor returns the Volumes whose claimRef is in a namespace. The caller must not modify the result.
+func (i *Inventory) volumesFor(namespace string) []*corev1.PersistentVolume {
+	byNamespace, _ := Once(i, "PersistentVolumes by namespace", func() (map[string][]*corev1.PersistentVolume, error) {
+		byNamespace := map[string][]*corev1.PersistentVolume{}
+		for n := range i.Volumes {
+			if ref := i.Volumes[n].Spec.ClaimRef; ref != nil {
+				byNamespace[ref.Namespace] = append(byNamespace[ref.Namespace], &i.Volumes[n])
+			}
+		}
+		return byNamespace, nil
+	})
+	return byNamespace[namespace]
 }
 
 // Namespace returns the named Namespace, or an empty object if it doesn't exist. Only the first call lists the

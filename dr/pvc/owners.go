@@ -156,11 +156,8 @@ func (v *Volume) boundClaimsOf(owner string) (found []*corev1.PersistentVolumeCl
 func (v *Volume) describeLoss(owner string) string {
 	lost := sets.New[string]()
 	for _, claim := range v.boundClaimsOf(owner) {
-		isRetained := func(pv corev1.PersistentVolume) bool {
-			return pv.Name == claim.Spec.VolumeName &&
-				pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain
-		}
-		if !slices.ContainsFunc(v.Cluster.Volumes, isRetained) {
+		pv := v.Cluster.volumeNamed(claim.Spec.VolumeName)
+		if pv == nil || pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
 			lost.Insert(claim.Name)
 		}
 	}
@@ -230,11 +227,7 @@ func (v *Volume) CheckAdopted(primary *Inventory) error {
 		}
 	}
 	note(v)
-	for i := range v.Cluster.Volumes {
-		pv := &v.Cluster.Volumes[i]
-		if pv.Spec.ClaimRef == nil || pv.Spec.ClaimRef.Namespace != v.Claim.Namespace {
-			continue
-		}
+	for _, pv := range v.Cluster.volumesFor(v.Claim.Namespace) {
 		s := v.Cluster.VolumeOf(pv)
 		isRetired := s.IsMarkedReleased() || v.Cluster.retired.Has(pv.Name)
 		if s.IsMarked() && !isRetired && ownerInPrimary(&s) == owner {

@@ -25,11 +25,17 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 		namespace = ""
 	}
 	key := "VolumeReplications in " + namespace
-	list, err := Once(v.Cluster, key, func() (*unstructured.UnstructuredList, error) {
+	byClaim, err := Once(v.Cluster, key, func() (map[client.ObjectKey]string, error) {
 		list := &unstructured.UnstructuredList{}
 		list.SetAPIVersion(replicationGroup + "/v1alpha1")
 		list.SetKind("VolumeReplicationList")
-		return list, v.Cluster.Client.List(ctx, list, client.InNamespace(namespace))
+		err := v.Cluster.Client.List(ctx, list, client.InNamespace(namespace))
+		names := map[client.ObjectKey]string{}
+		for _, item := range list.Items {
+			source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
+			names[client.ObjectKey{Namespace: item.GetNamespace(), Name: source}] = item.GetName()
+		}
+		return names, err
 	})
 	if err != nil && !kube.Absent(err) {
 		return v.Cluster.unreadable("list the VolumeReplications", err)
@@ -38,11 +44,8 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 	if group := v.Claim.Annotations[replicationGroup+"/volume-group-replication-name"]; group != "" {
 		managedBy = "VolumeGroupReplication " + group
 	}
-	for _, item := range list.Items {
-		source, _, _ := unstructured.NestedString(item.Object, "spec", "dataSource", "name")
-		if source == v.Claim.Name && item.GetNamespace() == v.Claim.Namespace {
-			managedBy = "VolumeReplication " + item.GetName()
-		}
+	if name, exists := byClaim[client.ObjectKeyFromObject(v.Claim)]; exists {
+		managedBy = "VolumeReplication " + name
 	}
 	if managedBy != "" {
 		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",

@@ -2,7 +2,6 @@ package pvc
 
 import (
 	"context"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -40,8 +39,8 @@ func (v *Volume) Shadows() *Volume {
 	if !v.HasClaim() {
 		return nil
 	}
-	for i := range v.Cluster.Volumes {
-		if pv := &v.Cluster.Volumes[i]; refersTo(pv, v.Claim) {
+	for _, pv := range v.Cluster.volumesFor(v.Claim.Namespace) {
+		if refersTo(pv, v.Claim) {
 			if other := v.Cluster.VolumeOf(pv); other.Binding() == Shadowed {
 				return &other
 			}
@@ -64,13 +63,11 @@ func (v *Volume) IsDisplaced() bool {
 // isBlockedByStandby returns whether the volume has no PersistentVolume yet, and the given PVC is bound to the unused
 // or retired standby of an earlier volume.
 func (v *Volume) isBlockedByStandby(claim *corev1.PersistentVolumeClaim) bool {
-	return !v.HasPV() && slices.ContainsFunc(v.Cluster.Volumes, func(pv corev1.PersistentVolume) bool {
-		if pv.Name != claim.Spec.VolumeName {
-			return false
-		}
-		earlier := Volume{PV: &pv}
-		return earlier.IsUnused() || earlier.IsMarkedReleased()
-	})
+	earlier := Volume{PV: v.Cluster.volumeNamed(claim.Spec.VolumeName)}
+	if v.HasPV() || earlier.PV == nil {
+		return false
+	}
+	return earlier.IsUnused() || earlier.IsMarkedReleased()
 }
 
 // CheckNotShadowed returns a refusal for a shadowed volume. The message is worded so that it can be shown both for the
