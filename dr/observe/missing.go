@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -56,27 +55,30 @@ func readNeeds(ctx context.Context, found []*volume.Volume, from, to *volume.Inv
 	for _, v := range volume.Filter(found, volume.IsProtected) {
 		namespaces.Insert(v.Key.Namespace)
 	}
+	marked := markedSides{}
 	for _, v := range found {
 		s := v.ClaimedSide()
 		// A pending PVC from the application's manifests may only be waiting for the standby of a protected volume.
 		isPlaceholder := func() bool {
-			return v.From.PV == nil && v.To.PV == nil && names.Has(v.Key) && !hasReleased(s.Cluster, v.Key)
+			return v.From.PV == nil && v.To.PV == nil && names.Has(v.Key) && !marked.hasReleased(s.Cluster, v.Key)
 		}
 		if s != nil && !s.Cluster.IsReadOnly && !isPlaceholder() {
 			v.Need = readNeed(ctx, s.Cluster, s.Claim, namespaces)
 		}
 		v.ExemptIfUnneeded()
 	}
-	for _, v := range found {
-		if s := v.ClaimedSide(); s != nil && !s.Cluster.IsReadOnly && v.LacksCopy() {
-			v.Need.SharesPod = sharesPod(ctx, s, found)
+	claimed := volume.Filter(found, func(v *volume.Volume) bool { return v.ClaimedSide() != nil })
+	byNamespace := volume.GroupBy(claimed, func(v *volume.Volume) string { return v.ClaimedSide().Claim.Namespace })
+	for _, v := range claimed {
+		if s := v.ClaimedSide(); !s.Cluster.IsReadOnly && v.LacksCopy() {
+			v.Need.SharesPod = sharesPod(ctx, s, byNamespace[s.Claim.Namespace], marked)
 		}
 	}
 }
 
 // sharesPod returns the value of volume.Need.SharesPod, but only for a PVC that is young enough for that to matter. If
-// the pods can't be listed, the age of a clone decides alone.
-func sharesPod(ctx context.Context, s *volume.Side, found []*volume.Volume) bool {
+// the pods can't be listed, the age of a clone decides alone. claimed are the volumes with a PVC in its namespace.
+func sharesPod(ctx context.Context, s *volume.Side, claimed []*volume.Volume, marked markedSides) bool {
 	if time.Since(s.Claim.CreationTimestamp.Time) >= volume.CloneGracePeriod {
 		return false
 	}
@@ -85,10 +87,10 @@ func sharesPod(ctx context.Context, s *volume.Side, found []*volume.Volume) bool
 	if len(pods) == 0 {
 		return false
 	}
-	neighbors := s.Cluster.MarkedSides()
-	for _, v := range found {
+	neighbors := slices.Clone(marked.in(s.Cluster, s.Claim.Namespace))
+	for _, v := range claimed {
 		other := v.ClaimedSide()
-		if other == nil || other == s || other.Cluster != s.Cluster {
+		if other == s || other.Cluster != s.Cluster {
 			continue
 		}
 		if v.Protection == volume.Unprotected && other.Image.Parent == nil && !pvc.IsClone(other.Claim) {
@@ -99,11 +101,21 @@ func sharesPod(ctx context.Context, s *volume.Side, found []*volume.Volume) bool
 	return slices.ContainsFunc(neighbors, isUsedToo)
 }
 
+// markedSides caches the MarkedSides of each cluster by their namespaces, because that function decodes an annotation
+// of every PersistentVolume.
+type markedSides map[*volume.Inventory]map[string][]*volume.Side
+
+func (m markedSides) in(i *volume.Inventory, namespace string) []*volume.Side {
+	if m[i] == nil {
+		m[i] = volume.GroupBy(i.MarkedSides(), func(s *volume.Side) string { return s.Claim.Namespace })
+	}
+	return m[i][namespace]
+}
+
 // hasReleased returns whether a protected volume of the cluster has given up this name.
-func hasReleased(i *volume.Inventory, key types.NamespacedName) bool {
-	return slices.ContainsFunc(i.MarkedSides(), func(s *volume.Side) bool {
-		return client.ObjectKeyFromObject(s.Claim) == key && s.Binding() == pvc.Released
-	})
+func (m markedSides) hasReleased(i *volume.Inventory, key types.NamespacedName) bool {
+	return slices.ContainsFunc(m.in(i, key.Namespace),
+		func(s *volume.Side) bool { return s.Claim.Name == key.Name && s.Binding() == pvc.Released })
 }
 
 // ClaimsOf returns the PVCs of a cluster that are protected or are expected to be, with their images. It doesn't ask
@@ -119,6 +131,7 @@ func ClaimsOf(ctx context.Context, i *volume.Inventory) []records.ImageClaim {
 		}
 	}
 	names, namespaces := volume.ProtectedClaims(i)
+	marked := markedSides{}
 	for key, claim := range i.Claims {
 		s := sides[claim]
 		if s == nil {
@@ -126,7 +139,7 @@ func ClaimsOf(ctx context.Context, i *volume.Inventory) []records.ImageClaim {
 			s.Claim = claim
 		}
 		// A pending PVC may only be waiting for the standby of a protected volume.
-		isPlaceholder := s.PV == nil && names.Has(key) && !hasReleased(i, key)
+		isPlaceholder := s.PV == nil && names.Has(key) && !marked.hasReleased(i, key)
 		isListed := s.IsMarked() && s.IsBound()
 		if !isListed && !isPlaceholder && readNeed(ctx, i, claim, namespaces).IsExpected() {
 			found = append(found, records.ClaimOf(s))

@@ -117,11 +117,13 @@ func DaemonState(ctx context.Context, s *volume.Side) rbdmirror.State {
 // Schedule returns the snapshot schedule that applies to the image. The schedules are only read once, so the result
 // doesn't include the command's own changes.
 func Schedule(ctx context.Context, s *volume.Side) (rbd.Schedule, error) {
-	schedules, err := Once(s, "schedules", func() ([]rbd.Schedule, error) {
+	byImage, err := Once(s, "schedules", func() (map[string][]rbd.Schedule, error) {
 		all, err := s.Pool().Schedules(ctx)
-		return all, s.Cluster.Unreadable("ask Ceph", err)
+		return volume.GroupBy(all, func(one rbd.Schedule) string { return one.Image }),
+			s.Cluster.Unreadable("ask Ceph", err)
 	})
-	found := rbd.ScheduleFor(schedules, s.PoolName, s.ImageName)
+	own, inherited := byImage[s.ImageName], byImage["-"]
+	found := rbd.ScheduleFor(slices.Concat(own, inherited), s.PoolName, s.ImageName)
 	if err != nil || found.Image != s.ImageName || !slices.ContainsFunc(found.Items, rbd.ScheduleItem.MayBeFallback) {
 		return found, err
 	}

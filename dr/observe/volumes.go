@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -26,11 +28,16 @@ func Volumes(ctx context.Context, found []*volume.Volume) []*Observation {
 		return nil
 	})
 	readLinks(ctx, protected)
+	namesakes := byClaimName(found)
 	_ = volume.ForEach(protected, func(o *Observation) error {
-		readRest(ctx, o, found)
+		readRest(ctx, o, namesakes[o.Key])
 		return nil
 	})
 	return all
+}
+
+func byClaimName(volumes []*volume.Volume) map[types.NamespacedName][]*volume.Volume {
+	return volume.GroupBy(volumes, func(v *volume.Volume) types.NamespacedName { return v.Key })
 }
 
 func onlyProtected(all []*Observation) []*Observation {
@@ -112,8 +119,9 @@ func readLinks(ctx context.Context, all []*Observation) {
 }
 
 // readRest completes an observation whose images have been read. It is the same for the commands and for the volume
-// agent. Almost all of its requests are shared by the volumes of a pool or a namespace.
-func readRest(ctx context.Context, o *Observation, all []*volume.Volume) {
+// agent. Almost all of its requests are shared by the volumes of a pool or a namespace. namesakes are the volumes with
+// the same PVC name.
+func readRest(ctx context.Context, o *Observation, namesakes []*volume.Volume) {
 	o.Trash = searchTrash(ctx, o.ReadSides())
 	for _, d := range o.Directions() {
 		if d.Here.HasAPI() && d.Here.PV != nil {
@@ -121,7 +129,7 @@ func readRest(ctx context.Context, o *Observation, all []*volume.Volume) {
 		}
 	}
 	if o.Release != nil {
-		o.IsSuperseded = o.Volume.IsSuperseded(all)
+		o.IsSuperseded = o.Volume.IsSuperseded(namesakes)
 		return
 	}
 

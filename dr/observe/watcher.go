@@ -210,8 +210,9 @@ func (r *Reading) Observe(ctx context.Context, volumes []*volume.Volume) []*Obse
 	}
 	protected := onlyProtected(all)
 	readLinks(ctx, protected)
+	namesakes := byClaimName(r.Volumes)
 	for _, o := range protected {
-		readRest(ctx, o, r.Volumes)
+		readRest(ctx, o, namesakes[o.Key])
 	}
 	return all
 }

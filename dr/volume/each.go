@@ -86,3 +86,13 @@ func Filter[T any](items []T, keep func(T) bool) []T {
 	}
 	return kept
 }
+
+// GroupBy returns the items by their keys, in their original order. It saves each volume a search of the whole list.
+func GroupBy[T any, K comparable](items []T, keyOf func(T) K) map[K][]T {
+	groups := map[K][]T{}
+	for _, item := range items {
+		key := keyOf(item)
+		groups[key] = append(groups[key], item)
+	}
+	return groups
+}
