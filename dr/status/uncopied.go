@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -30,15 +29,18 @@ func (u Uncopied) String() string {
 
 // SumUpUncopied returns the unprotected PVCs among the volumes, by namespace and in the same order.
 func SumUpUncopied(volumes []Status) []Uncopied {
+	type place struct{ cluster, namespace string }
 	var sums []Uncopied
+	positions := map[place]int{}
 	for _, v := range volumes {
 		if v.State != Unprotected || v.ClaimIn == "" {
 			continue
 		}
-		i := slices.IndexFunc(sums,
-			func(u Uncopied) bool { return u.Namespace == v.Namespace && u.Cluster == v.ClaimIn })
-		if i < 0 {
+		at := place{v.ClaimIn, v.Namespace}
+		i, isKnown := positions[at]
+		if !isKnown {
 			i, sums = len(sums), append(sums, Uncopied{Cluster: v.ClaimIn, Namespace: v.Namespace})
+			positions[at] = i
 		}
 		sums[i].Claims = append(sums[i].Claims, v.Claim)
 	}

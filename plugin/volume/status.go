@@ -151,11 +151,13 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 // printDetails prints the lines below the table.
 func printDetails(w io.Writer, namespace string, report status.Report) {
 	var warnings []advice.Warning
+	claimOf := func(v status.Status) string { return v.Namespace + "/" + v.Claim }
+	byClaim := volume.GroupBy(report.Volumes, claimOf)
 	for _, v := range report.Volumes {
 		if v.IsOnlyCounted && namespace == "" {
 			continue
 		}
-		name := labelOf(v, report.Volumes, namespace)
+		name := labelOf(v, byClaim[claimOf(v)], namespace)
 		for _, text := range slices.Concat(v.Problems, v.Unknown) {
 			output.PrintAdvice(w, name+": ", advice.Text{Words: text, Commands: v.Commands})
 		}
@@ -205,16 +207,15 @@ func printDetails(w io.Writer, namespace string, report status.Report) {
 	}
 }
 
-// labelOf returns the name of a volume in messages. It includes the PersistentVolume if another of the volumes has had
-// the same PVC.
-func labelOf(v status.Status, volumes []status.Status, namespace string) string {
+// labelOf returns the name of a volume in messages. It includes the PersistentVolume if another volume is among those
+// that have had the same PVC.
+func labelOf(v status.Status, ofSameClaim []status.Status, namespace string) string {
 	label := v.Claim
 	if namespace == "" {
 		label = v.Namespace + "/" + label
 	}
-	hasNamesake := slices.ContainsFunc(volumes, func(other status.Status) bool {
-		return other.Namespace == v.Namespace && other.Claim == v.Claim && other.PersistentVolume != v.PersistentVolume
-	})
+	hasNamesake := slices.ContainsFunc(ofSameClaim,
+		func(other status.Status) bool { return other.PersistentVolume != v.PersistentVolume })
 	if hasNamesake && v.PersistentVolume != "" {
 		return volume.LabelWithVolume(label, v.PersistentVolume)
 	}
