@@ -86,9 +86,9 @@ const (
 	// snapshots, which the image keeps when it becomes primary in the other cluster. On a PVC or a Namespace, it asks
 	// for that interval.
 	SnapshotIntervalAnnotation = "rook-clusterset.io/snapshot-interval"
-	// RecoveryPointsAnnotation on a Namespace makes the volume agent of the same cluster keep earlier states of the
-	// namespace's standby copies. The value is their number and the time between them, such as "24x1h". "0" deletes
-	// them.
+	// RecoveryPointsAnnotation on a Namespace says which earlier states of the namespace's standby copies the volume
+	// agent of the same cluster keeps. The value is a list of their numbers and the times between them, and the default
+	// is "24x1h,7x1d". "0" deletes them, and with "hold" none is taken or deleted.
 	RecoveryPointsAnnotation = "rook-clusterset.io/recovery-points"
 	// ConsistencyGroupAnnotation with the value "false" on a Namespace in either cluster keeps its protected volumes
 	// from being a consistency group. "true" accepts the pause of a group that is too large to be one by default.

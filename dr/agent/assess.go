@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -35,6 +36,7 @@ func (r *round) assess(ctx context.Context) {
 		// The checks get from this agent what they get from the records of the other one.
 		seen.Sites[0].Agent.Record = records.Image{
 			PointsProblem: messageOf(v.points.Problem), Group: v.groupRecord(v.points.NewestSet, r.now),
+			CannotKeepPoints: points.IsUnable(v.points.Problem),
 		}
 		v.rollback = r.noticeRollback(ctx, v)
 		if earlier, isRefused := r.refusals[v.ImageSpec()]; isRefused && v.action == startFirstCopy {

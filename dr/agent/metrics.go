@@ -69,7 +69,8 @@ var (
 			"persistentvolume",      // the name of its PV
 		}, nil)
 	pointsDesc = prometheus.NewDesc("rook_clusterset_volume_recovery_points_failing",
-		"1 if a PVC doesn't get the recovery points that its namespace in this cluster asks for, and 0 if it does.",
+		"1 if a standby PVC doesn't get its recovery points, and 0 if it does. It is absent with the annotation 0 or "+
+			"hold.",
 		[]string{
 			"namespace",
 			"persistentvolumeclaim", // the name of the PVC

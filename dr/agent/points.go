@@ -6,7 +6,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -14,12 +13,11 @@ import (
 func (r *round) keepPoints(ctx context.Context) error {
 	var pools []*volume.Side
 	peerImages := map[*observe.Pool]map[string]rbd.Image{}
-	peerSets := map[*observe.Pool]map[string][]records.Set{}
 	for _, pool := range r.reading.Pools {
 		if pool.Err == nil {
 			pools = append(pools, pool.Local)
 		}
-		peerImages[pool], peerSets[pool] = map[string]rbd.Image{}, nil
+		peerImages[pool] = map[string]rbd.Image{}
 		for name, entry := range pool.PeerImages() {
 			peerImages[pool][name] = entry.Image
 		}
@@ -28,11 +26,11 @@ func (r *round) keepPoints(ctx context.Context) error {
 	var volumes []points.Volume
 	for _, v := range ours {
 		described := v.describeForPoints()
-		described.PeerImages, described.PeerSets = peerImages[v.pool], peerSets[v.pool]
+		described.PeerImages = peerImages[v.pool]
 		volumes = append(volumes, described)
 	}
 
-	r.keeper.WithLock = r.withBriefLock
+	r.keeper.WithLock, r.keeper.Release = r.withBriefLock, r.preflight.release
 	states, err := r.keeper.Round(ctx, pools, volumes, r.now)
 	for _, v := range ours {
 		v.points = states[v.From.Location]
@@ -43,9 +41,10 @@ func (r *round) keepPoints(ctx context.Context) error {
 func (v *agentVolume) describeForPoints() points.Volume {
 	described := points.Volume{Pair: v.Reversed(), IsStandby: v.role == StandbyRole && v.Release == nil}
 	if v.group != nil {
-		described.Members = v.group.members
+		described.Members, described.Parts, described.NewestSet = v.group.members, v.parts, v.group.newestSet
 	}
 	if !described.IsStandby {
+		described.IsPrimary = v.role == PrimaryRole && !v.From.Image.IsHidden
 		described.IsMirroredBack = v.role == PrimaryRole && v.standby().IsRead && v.hasCompleteCopy()
 		return described
 	}

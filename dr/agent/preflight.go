@@ -15,6 +15,8 @@ const preflightPeriod = 10 * time.Minute
 type preflight struct {
 	at    time.Time
 	fault string
+	// release is the oldest major release among the daemons and the library.
+	release int
 }
 
 // runPreflight logs it if the agent needs another image, and puts that into its heartbeats, where volume status finds
@@ -25,7 +27,7 @@ func (r *round) runPreflight(ctx context.Context) {
 			if fault := found.ImageFault(); fault != "" && fault != r.preflight.fault {
 				r.Print("warning: " + risk.DescribeAgentFault("the volume agent", fault))
 			}
-			r.preflight = preflight{r.now, found.ImageFault()}
+			r.preflight = preflight{r.now, found.ImageFault(), found.Versions()[0].Major}
 		}
 	}
 	for _, pool := range r.reading.Pools {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -127,7 +128,7 @@ func (v *agentVolume) record() records.Image {
 		return record
 	}
 	record.HasStandby = v.status.Own.HasStandby
-	record.PointsProblem = messageOf(v.points.Problem)
+	record.PointsProblem, record.CannotKeepPoints = messageOf(v.points.Problem), points.IsUnable(v.points.Problem)
 	return record
 }
 

@@ -50,6 +50,11 @@ func (w *World) StartAgents() *Agents {
 	a := &Agents{World: w, Period: 30 * time.Second}
 	if w.Model == nil {
 		a.Period = time.Second
+		if !w.CanClone() {
+			// Every volume would be a problem otherwise.
+			w.East.AskForPoints("0")
+			w.West.AskForPoints("0")
+		}
 	}
 	a.OfEast, a.OfWest = w.NewAgent(w.East, w.West), w.NewAgent(w.West, w.East)
 	return a

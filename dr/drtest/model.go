@@ -91,6 +91,9 @@ type ModelObject struct {
 type ModelImage struct {
 	rbd.Image
 
+	// LacksLayering is true if no point can be taken of the image.
+	LacksLayering bool
+
 	name     string
 	Head     []ModelObject
 	Contents map[uint64][]ModelObject

@@ -55,7 +55,7 @@ func (s *ModelSite) clone(i *ModelImage, snapshot uint64, name string) (*ModelIm
 }
 
 func (s *ModelSite) keep(i *ModelImage, snapshot uint64, name string) (rbd.Kept, error) {
-	if strings.HasPrefix(s.Versions[0], "ceph version 18.") {
+	if strings.HasPrefix(s.Versions[0], "ceph version 18.") || i.LacksLayering {
 		return rbd.Kept{}, rbd.Error{Message: "invalid argument", Number: rbd.Unsupported}
 	}
 	target, err := s.clone(i, snapshot, name)

@@ -277,7 +277,9 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		}
 		return found, nil
 	case "whole_omap":
-		return s.Omaps[name], nil
+		return s.wholeOmap(name)
+	case "omap_part":
+		return s.omapPart(name, args[1].([]string), args[2].(string)), nil
 	case "pool_space":
 		return rbd.Space{DataPool: name, Available: s.Available, Capacity: s.Capacity}, nil
 	case "replaying":
@@ -310,11 +312,7 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		}
 		return images, nil
 	case "image_ids":
-		ids := map[string]string{}
-		for name, i := range s.Images {
-			ids[name] = i.ID
-		}
-		return ids, nil
+		return s.imageIDs(args[0].([]string)), nil
 	case "deletions":
 		return s.deletionsOf(name), nil
 	case "delete_delay":

@@ -5,11 +5,10 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file has the rules for taking and expiring points, as pure functions.
+// This file has the rules for taking points, as pure functions.
 
 // baseline is a state of a copy that the agent has seen. Only snapshots from after it can become points, because the
 // agent knows what came before them.
@@ -36,8 +35,6 @@ type candidate struct {
 	snapshot uint64
 	// time is when the original had the snapshot's data.
 	time time.Time
-	// source is the ID of the original's snapshot with that data.
-	source uint64
 }
 
 // findCandidate returns the copy's newest complete snapshot, if it is certain which data that snapshot holds.
@@ -59,7 +56,7 @@ func findCandidate(original, copied rbd.Image, since baseline) (candidate, bool)
 	}
 	// A clock that is ahead in the other cluster must neither expire points early nor keep later ones from being taken.
 	times := []time.Time{rbd.ParseTime(previous.Timestamp), rbd.ParseTime(s.Timestamp)}
-	return candidate{snapshot: s.ID, time: slices.MinFunc(times, time.Time.Compare), source: previous.ID}, true
+	return candidate{snapshot: s.ID, time: slices.MinFunc(times, time.Time.Compare)}, true
 }
 
 // hasUserSnapshotBetween returns whether the copy's snapshot s can hold the data of a user snapshot, instead of that of
@@ -86,48 +83,93 @@ func IsVerified(last *volume.Verification, created, restarted time.Time) bool {
 	return last != nil && last.Result == volume.Equal && last.Time.After(restarted)
 }
 
-// needsPoint returns whether a volume with these points should get one for the data of this time. The periods are
-// aligned with the clock, so all volumes with the same schedule get their points from the same snapshots.
-func (p Policy) needsPoint(existing List, data time.Time) bool {
-	regular := existing.regular()
-	if len(regular) == 0 {
-		return true
-	}
-	return data.Truncate(p.Apart).After(regular[len(regular)-1].Time.Truncate(p.Apart))
-}
-
-// ofAgent returns the finished points that the agent has taken.
-func (l List) ofAgent() List {
-	return volume.Filter(l.Finished(), func(p records.Point) bool { return p.DiscardedFor.IsZero() })
-}
-
-// regular returns the points that count towards the number in a Policy.
-func (l List) regular() List {
-	return volume.Filter(l.ofAgent(), func(p records.Point) bool { return !p.IsTemporary })
-}
-
-// expired returns the points of one volume that should be deleted. isFollowing is false while the original is gone or
-// out of reach, in a split-brain, and where the volume is primary.
-func (p Policy) expired(existing List, isFollowing bool) List {
-	if p.DeletesAll() {
-		return slices.Clone(existing)
-	}
-	// The states that failovers have discarded don't count, so that looking for the right point doesn't expire any.
-	regular := existing.regular()
-	isComplete := p.IsSet && isFollowing && len(regular) >= p.Count
-	return volume.Filter(existing, func(point records.Point) bool {
-		isTooOld := isComplete && point.Time.Before(regular[len(regular)-p.Count].Time)
-		return isTooOld || !point.IsFinished()
-	})
+// needsPoint returns whether a volume whose newest regular point is from last should get one for the data of this
+// time. The periods are aligned with the clock, so all volumes with the same schedule get their points from the same
+// snapshots.
+func (p Policy) needsPoint(last, data time.Time) bool {
+	return slices.ContainsFunc(p.Tiers, func(t Tier) bool { return data.Truncate(t.Apart).After(last) })
 }
 
 // patience is how long the volumes of a namespace wait for one whose transfer is late.
-func (p Policy) patience() time.Duration { return min(p.Apart/2, 30*time.Minute) }
+func (p Policy) patience() time.Duration { return min(p.apart()/2, 30*time.Minute) }
 
 // maxAge is the age that a volume's newest point never reaches while all is well. The data of a point is up to two
 // snapshot intervals old when it is taken, and a restart of rbd-mirror costs one more. A snapshot interval that is too
-// long for the policy is no excuse.
+// long for the annotation is no excuse. The default makes do with it, as long as it allows for its longest period.
 func (p Policy) maxAge(interval time.Duration) time.Duration {
 	const margin = 15 * time.Minute
-	return p.Apart + p.patience() + 3*min(interval, p.Apart) + margin
+	apart := p.apart()
+	if p.Mode == Default {
+		apart = min(max(apart, interval), p.Tiers[len(p.Tiers)-1].Apart)
+	}
+	return apart + p.patience() + 3*min(interval, apart) + margin
+}
+
+// choice is a point that is about to be taken.
+type choice struct {
+	*subject
+	candidate
+
+	// set is zero unless the point is a part of a set.
+	set time.Time
+}
+
+// chooseTogether returns the ordinary points that the volumes of one namespace get in this round. It returns none for a
+// while if another volume with the same snapshot interval needs a point for the same period, but can't get it yet.
+// Waiting for a volume with a longer interval would only move the times of their points apart.
+func chooseTogether(subjects []*subject, now time.Time) []choice {
+	var chosen []choice
+	// late has the time of the last point of the volume that is furthest behind, by the snapshot interval.
+	late := map[time.Duration]time.Time{}
+	for _, s := range subjects {
+		if !s.canTake() || now.Before(s.memory.retry) {
+			continue
+		}
+		if next, isDue := s.dueCandidate(); isDue && !s.awaitsSet(next.time, now) {
+			chosen = append(chosen, choice{subject: s, candidate: next})
+			continue
+		}
+		last := s.points.lastRegular()
+		if other, exists := late[s.Interval]; s.Interval <= s.policy.apart() && (!exists || last.Before(other)) {
+			late[s.Interval] = last
+		}
+	}
+	for _, c := range chosen {
+		hasWaitedEnough := now.Sub(c.memory.ready) >= c.policy.patience()
+		if hasWaitedEnough {
+			return chosen
+		}
+		if last, exists := late[c.Interval]; exists && c.policy.needsPoint(last, c.time) {
+			return nil
+		}
+	}
+	return chosen
+}
+
+// dueCandidate is findCandidate with all that is known about the snapshots which the original has already removed. It
+// returns false unless the policy needs that point.
+func (s *subject) dueCandidate() (candidate, bool) {
+	next, exists := findCandidate(s.memory.succession.complete(s.From.Image), s.To.Image, s.memory.baseline)
+	return next, exists && s.memory.baseline.imageID != "" && s.policy.needsPoint(s.points.lastRegular(), next.time)
+}
+
+// chooseAll returns the points to take in this round, from the most overdue to the least. Each batch is either one
+// ordinary point, or the parts of one set.
+func chooseAll(namespaces [][]*subject, now time.Time) [][]choice {
+	var batches [][]choice
+	for _, subjects := range namespaces {
+		parts := chooseSet(membersOf(subjects), now)
+		if len(parts) > 0 {
+			batches = append(batches, parts)
+			subjects = volume.Filter(subjects, func(s *subject) bool { return s.Members == nil })
+		}
+		batches = slices.AppendSeq(batches, slices.Chunk(chooseTogether(subjects, now), 1))
+	}
+	slices.SortStableFunc(batches, func(a, b []choice) int { return a[0].due().Compare(b[0].due()) })
+	return batches
+}
+
+// due returns when the first period without a point has begun.
+func (s *subject) due() time.Time {
+	return s.points.lastRegular().Truncate(s.policy.apart()).Add(s.policy.apart())
 }

@@ -1,39 +1,58 @@
 package points
 
 import (
-	"strings"
 	"testing"
 	"time"
-	"unicode"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/records"
 )
 
+const day = 24 * time.Hour
+
+func policyOf(text string) (Policy, error) {
+	return PolicyOf(&corev1.Namespace{
+		Name: "shop", Annotations: map[string]string{v1alpha1.RecoveryPointsAnnotation: text},
+	})
+}
+
 func TestPolicyOf(t *testing.T) {
-	policyOf := func(text string) (Policy, error) {
-		namespace := &corev1.Namespace{}
-		namespace.Annotations = map[string]string{v1alpha1.RecoveryPointsAnnotation: text}
-		return PolicyOf(namespace)
-	}
+	week := Policy{Mode: Listed, Tiers: []Tier{{24, time.Hour}, {7, day}}}
 	for text, want := range map[string]Policy{
-		"24x1h":  {IsSet: true, Count: 24, Apart: time.Hour},
-		"200x2d": {IsSet: true, Count: 200, Apart: 48 * time.Hour},
-		"0":      {IsSet: true},
+		"24x1h,7x1d": week, "7x1d, 24x1h": week, " 24 x 1h  7x1d, ": week, "24x1h,0x1m,7x1d": week,
+		"200x2d": {Mode: Listed, Tiers: []Tier{{200, 2 * day}}},
+		"0":      {Mode: None}, "0x1h": {Mode: None}, " hold ": {Mode: Hold},
 	} {
 		got, err := policyOf(text)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
+		require.NoError(t, err, text)
+		require.Equal(t, want, got, text)
 	}
-	for _, text := range []string{"", "24", "1h", "24x", "24x0h", "-1x1h", "201x1h", "24x1w", "24 x 1h", "false"} {
+	for _, text := range []string{
+		"", ",", "24", "1h", "24x", "24x0h", "-1x1h", "201x1h", "194x1h,7x1d", "24x1w", "2 4x1h", "24x1h,0", "false",
+	} {
 		got, err := policyOf(text)
-		require.ErrorContains(t, err, "such as 24x1h", text)
-		require.Zero(t, got, "a mistake deletes nothing")
+		require.ErrorContains(t, err, "such as 24x1h,7x1d", text)
+		require.Equal(t, Hold, got.Mode, "a mistake deletes nothing")
 	}
+
+	byDefault, err := PolicyOf(&corev1.Namespace{Name: "shop"})
+	require.NoError(t, err)
+	require.Equal(t, Policy{Mode: Default, Tiers: week.Tiers}, byDefault)
+	require.Equal(t, 7*day, byDefault.span())
+	longest, err := policyOf("200x9999d")
+	require.NoError(t, err)
+	require.Greater(t, longest.span(), 100*365*day)
+}
+
+func TestDefaultMakesDoWithALongSnapshotInterval(t *testing.T) {
+	byDefault := Policy{Mode: Default, Tiers: defaultTiers}
+	require.Less(t, byDefault.maxAge(5*time.Minute), 3*time.Hour)
+	require.Greater(t, byDefault.maxAge(day), 3*day)
+	require.Equal(t, byDefault.maxAge(day), byDefault.maxAge(100*day), "the other cluster can't silence the alert")
+	require.Less(t, Policy{Mode: Listed, Tiers: defaultTiers}.maxAge(day), day)
 }
 
 func TestFindCandidate(t *testing.T) {
@@ -89,33 +108,6 @@ func TestFindCandidate(t *testing.T) {
 			got, exists := findCandidate(i.original, i.copied, i.since)
 			require.Equal(t, !c.want.IsZero(), exists)
 			require.Equal(t, c.want, got.time)
-		})
-	}
-}
-
-func TestDiscardedStatesOnlyExpireWithTheRegularPointsOfTheirTime(t *testing.T) {
-	// Each letter is an hour later than the one before. A capital is a state that a failover has discarded.
-	for name, c := range map[string]struct{ existing, want string }{
-		"they don't count":             {"abCDE", ""},
-		"a newer point":                {"abCDe", "a"},
-		"enough newer points":          {"bCDef", "bCD"},
-		"too few points to expire one": {"Ab", ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var existing List
-			for hour, letter := range c.existing {
-				p := records.Point{Kept: rbd.Kept{ID: "x"}}
-				p.Image, p.Time = string(letter), time.Date(2027, 1, 31, hour, 0, 0, 0, time.UTC)
-				if unicode.IsUpper(letter) {
-					p.DiscardedFor = p.Time
-				}
-				existing = append(existing, p)
-			}
-			var got []string
-			for _, p := range (Policy{IsSet: true, Count: 2, Apart: time.Hour}).expired(existing, true) {
-				got = append(got, p.Image)
-			}
-			require.Equal(t, c.want, strings.Join(got, ""))
 		})
 	}
 }

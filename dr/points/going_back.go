@@ -38,7 +38,7 @@ func WriteBack(ctx context.Context, r *run.Runner, s *volume.Side, saved rbd.Sav
 	existing, err := readOne(ctx, s, discarded.Image)
 	// Once that point is finished, an interrupted run may have begun to overwrite the image.
 	if err == nil && len(existing.Finished()) == 0 {
-		_, err = Take(ctx, r, s, rbd.Head, records.Point{PointSummary: discarded})
+		_, err = Take(ctx, r, s, rbd.Head, records.Point{PointSummary: discarded, RequestedBy: records.ByCommand})
 	}
 	if err != nil {
 		return discarded, err

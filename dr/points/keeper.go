@@ -1,6 +1,7 @@
 package points
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -19,9 +20,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// retryDelay is how long a volume waits at most after a point couldn't be taken. Some of the checks are slow.
-const retryDelay = 5 * time.Minute
-
 // Volume is what the agent has seen of a volume. Its side To is in the agent's cluster, whichever side is primary.
 type Volume struct {
 	volume.Pair
@@ -30,10 +28,12 @@ type Volume struct {
 	IsStandby bool
 	// IsFollowing is true if the standby also has a copy that follows its original, and both have just been read.
 	IsFollowing bool
+	// IsPrimary is true if the volume serves production in this cluster.
+	IsPrimary bool
 	// Verification is the last result for the copy, or nil. IsVerified is the result of the function of that name.
 	Verification *volume.Verification
 	IsVerified   bool
-	// PeerImages are all mirrored images in the original's pool, by name.
+	// PeerImages are all mirrored images in the original's pool, by name. The volumes of a pool share them.
 	PeerImages map[string]rbd.Image
 	// Interval is the time between two mirror snapshots.
 	Interval time.Duration
@@ -41,8 +41,8 @@ type Volume struct {
 	Members []volume.Location
 	// Parts are the parts of sets that its copy holds.
 	Parts []group.Part
-	// PeerSets are the sets that the agent of the original's pool has announced, by namespace.
-	PeerSets map[string][]records.Set
+	// NewestSet is the time of the newest set that the copies of all members hold, or zero.
+	NewestSet time.Time
 	// IsMirroredBack is true if the volume is primary, and the other cluster has a complete copy that follows it.
 	IsMirroredBack bool
 }
@@ -51,15 +51,15 @@ type Volume struct {
 type State struct {
 	// Points are the finished points, from the oldest to the newest.
 	Points []records.PointSummary
-	// IsRequested is true if the volume's Namespace asks for points in this cluster, or tries to.
+	// IsRequested is true if the volume should get points in this cluster, or its annotation is invalid.
 	IsRequested bool
-	// Problem says why those points aren't being taken.
+	// Problem says why those points aren't being taken. See IsUnable.
 	Problem error
 	// DeletedEarly says which points the agent has deleted for lack of space in the last hour. It is nil if none.
 	DeletedEarly *EarlyDeletion
 	// ExhaustedPool names the pool of the points if that is below its reserve, and the agent may delete nothing more.
 	ExhaustedPool string
-	// NewestSet is the time of the newest complete set of the volume's consistency group, or zero.
+	// NewestSet is the time of the newest set that the copies or the points of the volume's group have, or zero.
 	NewestSet time.Time
 }
 
@@ -68,6 +68,8 @@ type State struct {
 type Keeper struct {
 	// WithLock runs work with a runner that locks a volume before its first write.
 	WithLock func(ctx context.Context, work func(context.Context, *run.Runner) error) error
+	// Release is the oldest major release of Ceph among the daemons and the agent's library, or zero if it is unknown.
+	Release int
 
 	memories map[volume.Location]*memory
 	// deletedEarly has the recent early deletions of each volume, and freeing the last one in each data pool.
@@ -81,6 +83,11 @@ type memory struct {
 	succession succession
 	// requested is when the request is known to have begun, and ready when the next point could first have been taken.
 	requested, ready time.Time
+	// lastSet is the time of the newest set that has been seen, and lastUnverified the last round in which the copy
+	// wasn't verified.
+	lastSet, lastUnverified time.Time
+	// triedSet is the last round that has tried to clone its part of a set.
+	triedSet time.Time
 	// err is why the last attempt has failed, and retry is the time of the next one.
 	err   error
 	retry time.Time
@@ -92,17 +99,15 @@ type subject struct {
 
 	policy    Policy
 	policyErr error
-	// points is empty if readErr is set.
-	points  List
-	readErr error
+	points    List
+	// blocked says why no point can be taken at all. If that is because the records can't be read, points is empty.
+	blocked error
 	// memory is nil unless the volume should get points.
 	memory *memory
-	// used is the allocated size of the copy in bytes. It is only measured before a point is taken.
-	used int64
 	// exhaustedPool is as in State.
 	exhaustedPool string
-	// newestSet and newestWholeSet are zero outside of a consistency group. They only differ after a volume has joined.
-	newestSet, newestWholeSet group.Set
+	// keptSet is the newest set that all members of its group have as points, or zero.
+	keptSet group.Set
 }
 
 // target is a point that is about to be changed.
@@ -123,25 +128,21 @@ func (k *Keeper) Round(
 		return nil, err
 	}
 	k.remember(subjects, now)
-	byNamespace := map[string][]*subject{}
-	for _, s := range subjects {
-		if s.canTake() {
-			s.updateBaseline(ctx)
-			s.memory.succession = s.memory.succession.advance(s.From.Image, slices.Collect(maps.Values(s.PeerImages)))
+	namespaces := groupBy(subjects, (*subject).namespace)
+	for _, inNamespace := range namespaces {
+		noteKeptSet(membersOf(inNamespace))
+	}
+	followCopies(ctx, subjects, now)
+	err = errors.Join(
+		k.takeAll(ctx, namespaces, newLedger(subjects), now),
+		k.expire(ctx, subjects, now),
+		k.markAll(ctx, subjects),
+		k.keepReserves(ctx, subjects, now))
+	for _, inNamespace := range namespaces {
+		if slices.ContainsFunc(inNamespace, (*subject).hasLostKeptSet) {
+			noteKeptSet(membersOf(inNamespace))
 		}
-		byNamespace[s.namespace()] = append(byNamespace[s.namespace()], s)
 	}
-	var errs []error
-	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
-		inNamespace := byNamespace[namespace]
-		errs = append(errs, k.keepSets(ctx, inNamespace, subjects, now))
-		k.takeTogether(ctx, chooseTogether(inNamespace, now), subjects, now)
-		errs = append(errs, k.expire(ctx, inNamespace))
-	}
-	for _, s := range subjects {
-		errs = append(errs, volume.FailureOf(s.To, k.markSuspects(ctx, s)))
-	}
-	errs = append(errs, k.keepReserves(ctx, subjects, now))
 	states := map[volume.Location]State{}
 	for _, s := range subjects {
 		state := s.state(now)
@@ -150,26 +151,28 @@ func (k *Keeper) Round(
 		}
 		states[s.To.Location] = state
 	}
-	return states, errors.Join(errs...)
+	return states, err
 }
 
 func (s *subject) namespace() string { return s.To.Owner.Key.Namespace }
 
-func (s *subject) canTake() bool { return s.memory != nil && s.IsFollowing && s.readErr == nil }
+func (s *subject) canTake() bool { return s.memory != nil && s.IsFollowing && s.blocked == nil }
 
 // readSubjects returns the volumes with their points, and a stand-in for each volume of which only points are left.
 func readSubjects(ctx context.Context, pools []*volume.Side, volumes []Volume) ([]*subject, error) {
 	var subjects []*subject
 	for _, pool := range pools {
-		all, readErr := Read(ctx, pool)
+		stored, readErr := ReadPool(ctx, pool)
 		inPool := volume.Filter(volumes, func(v Volume) bool { return v.To.PoolName == pool.PoolName })
-		for _, p := range all {
-			if !slices.ContainsFunc(inPool, func(v Volume) bool { return v.To.ImageName == p.Volume }) {
-				inPool = append(inPool, formerVolume(pool, p))
-			}
+		former := maps.Clone(stored.Points)
+		for _, v := range inPool {
+			delete(former, v.To.ImageName)
+		}
+		for _, image := range slices.Sorted(maps.Keys(former)) {
+			inPool = append(inPool, formerVolume(pool, former[image][0]))
 		}
 		for _, v := range inPool {
-			s := &subject{Volume: v, points: all.Of(v.To.ImageName), readErr: readErr}
+			s := &subject{Volume: v, points: stored.Points[v.To.ImageName], blocked: readErr}
 			namespace, err := pool.Cluster.Namespace(ctx, v.To.Owner.Key.Namespace)
 			if err != nil {
 				return nil, err
@@ -194,26 +197,61 @@ func (k *Keeper) remember(subjects []*subject, now time.Time) {
 	earlier := k.memories
 	k.memories = map[volume.Location]*memory{}
 	for _, s := range subjects {
-		if !s.IsStandby || s.policy.Count == 0 && s.Members == nil {
+		if !s.IsStandby || !s.policy.TakesPoints() {
 			continue
 		}
 		if s.memory = earlier[s.To.Location]; s.memory == nil {
 			s.memory = &memory{}
 			// After a restart of the agent, the existing points show how long the request has been open.
-			if earlier != nil || len(s.points) == 0 {
+			hasOwnPoints := slices.ContainsFunc(s.points, func(p records.Point) bool { return !s.policy.spares(p) })
+			if earlier != nil || !hasOwnPoints {
 				s.memory.requested = now
 			}
 		}
+		if !s.IsVerified {
+			s.memory.lastUnverified = now
+		}
+		s.blocked = cmp.Or(checkRelease(k.Release), s.blocked)
 		k.memories[s.To.Location] = s.memory
 	}
 }
 
-// updateBaseline notes the present state of a copy that has no baseline, unless it is still a first copy.
-func (s *subject) updateBaseline(ctx context.Context) {
-	if s.memory.baseline.appliesTo(s.Volume) {
-		s.memory.baseline.wasVerified = s.IsVerified
-		return
+// checkRelease refuses a major release of Ceph that can't keep points.
+func checkRelease(release int) error {
+	if release == 0 || release >= rbd.FirstCloningRelease {
+		return nil
 	}
+	return unableError{obstacle.Refuse("Ceph %d can't clone its copy. Recovery points need Ceph %d or later in the "+
+		"standby cluster and in the image of its volume agent", release, rbd.FirstCloningRelease)}
+}
+
+// followCopies notes what is new about the volumes that can get points.
+func followCopies(ctx context.Context, subjects []*subject, now time.Time) {
+	byPool := map[string]snapshotIDs{}
+	var withoutBaseline []*subject
+	for _, s := range volume.Filter(subjects, (*subject).canTake) {
+		if byPool[s.To.PoolName] == nil {
+			byPool[s.To.PoolName] = snapshotIDsOf(maps.Values(s.PeerImages))
+		}
+		s.memory.succession = s.memory.succession.advance(s.From.Image, byPool[s.To.PoolName])
+		if s.memory.baseline.appliesTo(s.Volume) {
+			s.memory.baseline.wasVerified = s.IsVerified
+		} else {
+			s.memory.baseline, withoutBaseline = baseline{}, append(withoutBaseline, s)
+		}
+		s.memory.lastSet = later(s.memory.lastSet, s.newestSet())
+		if _, isDue := s.dueCandidate(); isDue && s.memory.ready.IsZero() && !now.Before(s.memory.retry) {
+			s.memory.ready = now
+		}
+	}
+	forEach(len(withoutBaseline), func(i int) error {
+		withoutBaseline[i].updateBaseline(ctx)
+		return nil
+	})
+}
+
+// updateBaseline notes the present state of a copy, unless it is still a first copy.
+func (s *subject) updateBaseline(ctx context.Context) {
 	s.memory.baseline = baseline{}
 	// The image is read after its watchers, so that they were there before any later snapshot.
 	watchers, err := observe.MirrorWatchers(ctx, s.To)
@@ -226,201 +264,43 @@ func (s *subject) updateBaseline(ctx context.Context) {
 	}
 }
 
-// nextCandidate is findCandidate with all that is known about the snapshots which the original has already removed.
-func (s *subject) nextCandidate() (candidate, bool) {
-	original := s.memory.succession.complete(s.withSetSnapshot())
-	next, exists := findCandidate(original, s.To.Image, s.memory.baseline)
-	return next, exists && s.memory.baseline.imageID != ""
-}
-
-// choice is a point that is about to be taken.
-type choice struct {
-	*subject
-	candidate
-
-	// set is zero unless the point is a part of a set.
-	set time.Time
-}
-
-// chooseTogether returns the points that the volumes of one namespace get in this round. It returns none for a while
-// if another volume with the same snapshot interval needs a point for the same period, but can't get it yet. Waiting
-// for a volume with a longer interval would only move the times of their points apart.
-func chooseTogether(subjects []*subject, now time.Time) []choice {
-	var chosen []choice
-	var late []*subject
-	for _, s := range subjects {
-		if !s.canTake() || s.policy.Count == 0 {
-			continue
-		}
-		switch next, exists := s.nextCandidate(); {
-		case now.Before(s.memory.retry):
-		case exists && s.policy.needsPoint(s.points, next.time) && !s.awaitsSet(next.time):
-			if s.memory.ready.IsZero() {
-				s.memory.ready = now
-			}
-			chosen = append(chosen, choice{subject: s, candidate: next})
-		case s.Interval <= s.policy.Apart:
-			late = append(late, s)
-		}
-	}
-	for _, c := range chosen {
-		isMissing := func(s *subject) bool { return s.Interval == c.Interval && s.policy.needsPoint(s.points, c.time) }
-		hasWaitedEnough := now.Sub(c.memory.ready) >= c.policy.patience()
-		if hasWaitedEnough {
-			return chosen
-		}
-		if slices.ContainsFunc(late, isMissing) {
-			return nil
-		}
-	}
-	return chosen
-}
-
-// takeTogether takes the chosen points, or none of them if the pools lack the space.
-func (k *Keeper) takeTogether(ctx context.Context, chosen []choice, all []*subject, now time.Time) {
-	if len(chosen) == 0 {
-		return
-	}
-	errs := slices.Repeat([]error{checkRoom(ctx, chosen, all)}, len(chosen))
-	if errs[0] == nil {
-		isSet := !chosen[0].set.IsZero()
-		errs = inBatches(chosen, isSet, func(batch []choice) []error { return k.take(ctx, batch, now) })
-	}
-	for i, c := range chosen {
-		// rbd-mirror can have replaced the snapshot with a newer one.
-		if obstacle.IsPending(errs[i]) || rbd.HasNumber(errs[i], rbd.NotFound) {
-			continue
-		}
-		c.memory.err = errs[i]
-		c.memory.ready = time.Time{}
-		if errs[i] != nil {
-			c.memory.retry = now.Add(min(retryDelay, c.policy.Apart))
-		}
-	}
-}
-
-// take takes points of different volumes under one lock, and returns an error or nil for each.
-func (k *Keeper) take(ctx context.Context, batch []choice, now time.Time) []error {
-	var sides []*volume.Side
-	for _, c := range batch {
-		sides = append(sides, c.To)
-	}
-	return k.forEachLocked(ctx, sides, func(ctx context.Context, r *run.Runner, i int) error {
-		c := batch[i]
-		p, err := c.describe(ctx, now)
-		if err != nil {
-			return err
-		}
-		if p, err = Take(ctx, r, c.To, c.snapshot, p); err == nil {
-			c.points = append(c.points, p)
-		}
-		return err
-	})
-}
-
-// describe returns the record of the point. The error is pending if rbd-mirror has opened the image again since the
-// baseline.
-func (c choice) describe(ctx context.Context, now time.Time) (records.Point, error) {
-	watchers, err := observe.MirrorWatchers(ctx, c.To)
-	if err != nil {
-		return records.Point{}, err
-	}
-	if !slices.Equal(watchers, c.memory.baseline.watchers) {
-		c.memory.baseline = baseline{}
-		c.memory.ready = time.Time{}
-		c.updateBaseline(ctx)
-		return records.Point{}, obstacle.Pending("rbd-mirror has restarted")
-	}
-	found, err := observe.Preflight(ctx, c.To)
-	p := records.Point{
-		Used: c.used, IsTemporary: !c.set.IsZero(),
-		Image: ImageName(c.To.ImageName, now), Time: c.time,
-		IsDamaged:    c.Verification.CheckNotDamaged() != nil,
-		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
-	}
-	for _, v := range found.Daemons {
-		if v.Major > rbd.LastLaggingRelease {
-			p.UncheckedRelease = v.Major
-		}
-	}
-	if p.IsTemporary {
-		// A volume can get an ordinary point in the same round, if the other parts of the set are missing.
-		p.Image += "-set"
-	}
-	return p, c.To.Cluster.Unreadable("ask for the release of Ceph", err)
-}
-
-// expire deletes the expired points of a namespace. One that is in use or locked stays until a later round.
-func (k *Keeper) expire(ctx context.Context, subjects []*subject) error {
+// expire deletes the expired points.
+func (k *Keeper) expire(ctx context.Context, subjects []*subject, now time.Time) error {
 	var expired []target
 	for _, s := range subjects {
-		for _, p := range s.expired() {
+		for _, p := range s.expired(now) {
 			expired = append(expired, target{s, p})
 		}
 	}
-	isGroup := slices.ContainsFunc(expired, func(t target) bool { return t.point.IsTemporary })
-	errs := inBatches(expired, isGroup, func(batch []target) []error { return k.delete(ctx, batch) })
-	return failuresOf(expired, errs)
+	_, err := k.deleteAll(ctx, expired)
+	return err
 }
 
-// failuresOf joins the errors of some changes, apart from those that only mean that a point is in use or locked.
-func failuresOf(targets []target, errs []error) error {
-	var failures []error
-	for i, err := range errs {
-		if !obstacle.IsRefused(err) && !obstacle.IsPending(err) {
-			failures = append(failures, volume.FailureOf(targets[i].To, err))
-		}
-	}
-	return errors.Join(failures...)
+// markAll marks the points that a failover has superseded, and those that may be damaged.
+func (k *Keeper) markAll(ctx context.Context, subjects []*subject) error {
+	needsMarks := func(s *subject) bool { return len(s.supersededParts()) > 0 || len(s.suspects()) > 0 }
+	return sideBySide(volume.Filter(subjects, needsMarks), oneVolume, func(s *subject, _ time.Time) error {
+		return errors.Join(
+			k.rewrite(ctx, s.supersededParts(), "mark the set of %s as one from before the failover"),
+			k.rewrite(ctx, s.suspects(), "mark the recovery point of %s as unverified"))
+	})
 }
 
-// delete returns an error or nil for each point. That is a refusal if the point is in use, and a pending error if one
-// of the volumes is locked.
-func (k *Keeper) delete(ctx context.Context, batch []target) []error {
-	errs := make([]error, len(batch))
-	var unused []target
-	for i, t := range batch {
-		if errs[i] = CheckUnused(ctx, t.To, t.point); errs[i] == nil {
-			unused = append(unused, t)
-		}
-	}
-	results := k.changeLocked(ctx, unused,
-		func(ctx context.Context, r *run.Runner, t target) error { return Delete(ctx, r, t.To, t.point) })
-	for i, t := range batch {
-		if errs[i] != nil {
-			continue
-		}
-		if errs[i], results = results[0], results[1:]; errs[i] == nil {
-			t.points = slices.DeleteFunc(t.points, func(p records.Point) bool { return p.Image == t.point.Image })
-		}
-	}
-	return errs
-}
-
-// markSuspects marks the points that can have the damage which a verification has found. Nobody knows when it began, so
-// those are all points since the copy was last equal. The mark outlasts the record of that damage.
-func (k *Keeper) markSuspects(ctx context.Context, s *subject) error {
-	if s.memory == nil {
-		return nil
-	}
+// suspects returns the points that can have the damage which a verification has found, with their marks. Nobody knows
+// when it began, so those are all points since the copy was last equal. The mark outlasts the record of that damage.
+func (s *subject) suspects() []target {
+	var suspects []target
 	for _, p := range s.points {
-		if !p.IsFinished() || p.IsDamaged || !s.Verification.MayHaveDamaged(p.Time) {
-			continue
-		}
-		p.IsUnverified, p.IsDamaged = true, true
-		err := k.rewrite(ctx, []target{{s, p}}, "mark the recovery point of %s as unverified")[0]
-		if obstacle.IsPending(err) {
-			return nil
-		}
-		if err != nil {
-			return err
+		if s.IsStandby && p.IsFinished() && !p.IsDamaged && s.Verification.MayHaveDamaged(p.Time) {
+			p.IsUnverified, p.IsDamaged = true, true
+			suspects = append(suspects, target{s, p})
 		}
 	}
-	return nil
+	return suspects
 }
 
 func (s *subject) state(now time.Time) State {
-	state := State{Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool, NewestSet: s.newestSet.Time}
+	state := State{Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool, NewestSet: s.newestSet()}
 	if s.IsStandby && s.policyErr != nil {
 		state.IsRequested, state.Problem = true, s.policyErr
 	}
@@ -429,18 +309,18 @@ func (s *subject) state(now time.Time) State {
 	}
 	state.IsRequested = true
 	last := s.memory.requested
-	for _, p := range s.points.Finished() {
-		if !p.IsTemporary && p.Time.After(last) {
+	for _, p := range s.points {
+		if p.IsFinished() && !p.IsTemporary && p.Time.After(last) {
 			last = p.Time
 		}
 	}
 	switch age := now.Sub(last); {
-	case s.readErr != nil:
-		state.Problem = s.readErr
+	case s.blocked != nil:
+		state.Problem = s.blocked
 	case s.memory.err != nil:
 		state.Problem = s.memory.err
-	case s.policy.Count == 0 || age <= s.policy.maxAge(s.Interval):
-	case s.Interval > s.policy.Apart:
+	case age <= s.policy.maxAge(s.Interval):
+	case s.Interval > s.policy.apart():
 		state.Problem = obstacle.Refuse("no recovery point has been taken for %s, because it only gets a mirror "+
 			"snapshot every %s. Shorten its snapshot interval, or ask for points that are further apart",
 			duration.HumanDuration(age), duration.HumanDuration(s.Interval))

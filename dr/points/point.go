@@ -32,11 +32,6 @@ func ImageName(volume string, taken time.Time) string {
 // List is a list of points, from the oldest to the newest.
 type List []records.Point
 
-// Of returns the points of the volume with this image name, including unfinished ones.
-func (l List) Of(image string) List {
-	return volume.Filter(l, func(p records.Point) bool { return p.Volume == image })
-}
-
 // Finished returns the points whose data can be used.
 func (l List) Finished() List { return volume.Filter(l, records.Point.IsFinished) }
 
@@ -61,8 +56,9 @@ func (l List) AsOf(at time.Time, cluster string) (records.Point, error) {
 		times = append(times, p.String())
 	}
 	if len(times) == 0 {
-		return records.Point{}, obstacle.Refuse("it has no recovery points in %s. The volume agent only keeps them if "+
-			"the namespace there has the annotation %s (%s)", cluster, v1alpha1.RecoveryPointsAnnotation, Page)
+		return records.Point{}, obstacle.Refuse("it has no recovery points in %s. The volume agent takes them while "+
+			"that cluster is the standby, unless the annotation %s of the namespace there is 0 or hold (%s)", cluster,
+			v1alpha1.RecoveryPointsAnnotation, Page)
 	}
 	slices.Reverse(times)
 	return records.Point{}, obstacle.Refuse("it has no recovery point at or before %s. %s has points for these times: "+

@@ -81,9 +81,10 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 			func(h *drtest.History) { h.OfWest.Command.FailRequests("image_ids"); h.Advance("fifth") },
 			writes[:3], "input/output error",
 		},
-		"the annotation is removed": {
-			change: func(h *drtest.History) { h.West.AskForPoints(""); h.Advance("fifth") }, want: writes[:3],
+		"the annotation is hold": {
+			change: func(h *drtest.History) { h.West.AskForPoints("hold"); h.Advance("fifth") }, want: writes[:3],
 		},
+		"the annotation is removed": {change: func(h *drtest.History) { h.West.AskForPoints("") }, want: writes[:1]},
 		"the annotation is wrong": {
 			func(h *drtest.History) { h.West.AskForPoints("1"); h.Advance("fifth") }, writes[:3],
 			`namespace shop is "1"`,
@@ -125,8 +126,8 @@ func TestWhatBecomesOfExistingPoints(t *testing.T) {
 			h.Model.Edit(func() { h.Model.West.Images[image].HasClient = true })
 			lower(h)
 		}},
-		"the pool is too full": {want: writes[:3], wantProblem: "Add capacity", change: func(h *drtest.History) {
-			h.Model.Edit(func() { h.Model.West.Available, h.Model.West.Capacity = 3<<20-1, 20<<20 })
+		"the pool is too full": {want: writes[:1], wantProblem: "Add capacity", change: func(h *drtest.History) {
+			h.Model.Edit(func() { h.Model.West.Available, h.Model.West.Capacity = 2<<20-1, 20<<20 })
 			h.Advance("fifth")
 		}},
 		"the pool has just enough room": {want: writes[1:4], change: func(h *drtest.History) {
@@ -288,17 +289,6 @@ func TestVolumesOfANamespaceGetTheirPointsTogether(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestAgentSaysThatCeph18TakesNoPoints(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		w.Model.Edit(func() { w.Model.West.Versions = []string{"ceph version 18.2.7 (0a1b2c) reef (stable)"} })
-		h := w.WithPoints("3x1h", "a")
-		h.Advance("second")
-		h.Settle()
-		require.ErrorContains(t, h.OfWest.Status("a").Points.Problem, "Ceph 19 or later")
-		require.Empty(t, w.West.PointsOf("a"))
-	})
 }
 
 func TestDamageThatIsFoundLaterMarksThePointsSinceTheLastEqual(t *testing.T) {

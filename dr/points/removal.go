@@ -54,16 +54,16 @@ func AnnounceDeletion(r *run.Runner, s *volume.Side, l List) {
 
 // DeleteAll deletes the points of the side's volume, beginning with the oldest, and the record of their use.
 func DeleteAll(ctx context.Context, r *run.Runner, s *volume.Side) error {
-	found, restores, err := ReadWithRestores(ctx, s)
+	found, err := ReadVolumes(ctx, s, s.ImageName)
 	if err != nil {
 		return err
 	}
-	if restores[s.ImageName].Exists() {
+	if found.Restores[s.ImageName].Exists() {
 		if err := ForgetRestore(ctx, r, s); err != nil {
 			return err
 		}
 	}
-	for _, p := range found.Of(s.ImageName) {
+	for _, p := range found.Points[s.ImageName] {
 		if err := Delete(r.ForLongRequest(ctx), r, s, p); err != nil {
 			return err
 		}

@@ -190,7 +190,8 @@ func TestAgentTakesNoPointDuringTheQuestionOfUnprotect(t *testing.T) {
 func TestResyncSaysHowLongThePointsStay(t *testing.T) {
 	for name, c := range map[string]struct{ policy, want string }{
 		"the namespace asks for points": {"2x1s", " until new points have replaced them"},
-		"it has no annotation":          {"", " until you set the annotation " + v1alpha1.RecoveryPointsAnnotation},
+		"it has no annotation":          {"", " until new points have replaced them"},
+		"they are on hold":              {"hold", " until you set the annotation " + v1alpha1.RecoveryPointsAnnotation},
 		"it asks for none":              {"0", " until its volume agent deletes them"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -246,9 +247,10 @@ func TestPointsStayAfterAFailoverAndExpireAfterTheFailback(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		h := withTwoPoints(w)
 		inWest := w.West.PointsOf("a")
+		w.East.AskForPoints("0")
 		w.Command().Must(drtest.ToWest)
 		advanceIn(h, w.West, w.East, "fifth", "sixth", "seventh")
-		require.Empty(t, w.East.PointsOf("a"), "east doesn't ask for points")
+		require.Empty(t, w.East.PointsOf("a"), "east has opted out")
 
 		w.East.AskForPoints("1x1s")
 		w.West.AskForPoints("1x1s")

@@ -45,7 +45,6 @@ func TestAgentDeletesOnePeriodAtATimeBelowTheReserve(t *testing.T) {
 			{"it has stopped growing", time.Minute, 3, 2, false},
 			{"that wasn't enough", time.Minute, 3, 1, false},
 			{"only the oldest points are left", time.Minute, 3, 1, true},
-			{"the admin adds capacity", time.Minute, 11, 1, false},
 		} {
 			time.Sleep(step.after)
 			setFreeSpace(h, step.free)
@@ -55,10 +54,14 @@ func TestAgentDeletesOnePeriodAtATimeBelowTheReserve(t *testing.T) {
 				require.Equal(t, step.isExhausted, h.OfWest.Status(name).Points.ExhaustedPool == "pool", step.name)
 			}
 		}
-		require.Regexp(t, `pool had only 3Mi free, which is less than its reserve of 10Mi.*Z, .*Z, .*Z$`,
+		require.Regexp(t, `pool had only 3Mi free, and has to keep a reserve of 10Mi.*Z, .*Z, .*Z$`,
 			h.OfWest.Status("a").Points.DeletedEarly.String())
-		time.Sleep(time.Hour)
+
+		setFreeSpace(h, 11)
+		time.Sleep(time.Hour + time.Minute)
 		h.OfWest.RunRound()
+		require.Equal(t, []string{"first", "fourth"}, labelsOf(h, "a", writes...), "the admin has added capacity")
+		require.Empty(t, h.OfWest.Status("a").Points.ExhaustedPool)
 		require.Nil(t, h.OfWest.Status("a").Points.DeletedEarly)
 	})
 }
@@ -77,7 +80,7 @@ func TestWhatTheAgentKeepsBelowTheReserve(t *testing.T) {
 		"all points if the original is gone": {
 			func(h *drtest.History) { h.East.RBD("rm pool/%s", drtest.ImageOf("a")) }, writes[:4],
 		},
-		"all points if the annotation is absent": {func(h *drtest.History) { h.West.AskForPoints("") }, writes[:4]},
+		"all points during a hold": {func(h *drtest.History) { h.West.AskForPoints("hold") }, writes[:4]},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -106,8 +109,8 @@ func TestStatusShowsTheRoomBeforeEachLimit(t *testing.T) {
 			Used: 2 << 20,
 		}},
 			report.Rooms)
-		require.Equal(t, "Pool pool in west has room for 3Mi more before recovery points are no longer taken, and for "+
-			"5Mi before they are deleted early.", report.Rooms[0].String())
+		require.Equal(t, "Pool pool in west has room for 3Mi more before all new recovery points are expendable, and "+
+			"for 5Mi before points are deleted early.", report.Rooms[0].String())
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -16,6 +17,10 @@ import (
 // A pool's capacity or quota, divided by reserveDivisor, is the reserve that points must leave free.
 const reserveDivisor = 10
 
+// MaxPerPool is the number of points in a pool at which the agent takes no more. It reads all of their records in every
+// round, so this limits its memory. It is enough for 2,000 volumes with 40 points each.
+const MaxPerPool = 80_000
+
 // Room is the space in a pool that holds the data of recovery points. All sizes are in bytes, before replication.
 //
 // Points can only hold on to data that exists, so the most that they can grow by is the used size of their volumes.
@@ -24,7 +29,7 @@ type Room struct {
 	Pool    string `json:"pool"`
 	Free    int64  `json:"freeBytes"`
 	Reserve int64  `json:"reserveBytes"`
-	// Used is the allocated size of the volumes that have points in the pool.
+	// Used is the allocated size of the volumes that have points in the pool, unless all of those are expendable.
 	Used int64 `json:"usedByVolumesBytes"`
 }
 
@@ -46,58 +51,119 @@ func dataPoolOf(s *volume.Side, existing List) string {
 	return cmp.Or(s.Image.DataPool, s.PoolName)
 }
 
-// BeforeStop returns how much more the pool can store until no new points are taken. It is negative beyond that.
-func (r Room) BeforeStop() int64 { return r.BeforeDeletion() - r.Used }
+// BeforeExpendable returns how much more the pool can store until all new points are expendable. It can be negative.
+func (r Room) BeforeExpendable() int64 { return r.BeforeDeletion() - r.Used }
 
 // BeforeDeletion returns how much more the pool can store until points are deleted early. It is negative beyond that.
 func (r Room) BeforeDeletion() int64 { return r.Free - r.Reserve }
 
 // String says how far the pool is from each of the two limits.
 func (r Room) String() string {
-	return fmt.Sprintf("Pool %s in %s has room for %s more before recovery points are no longer taken, and for %s "+
-		"before they are deleted early.", r.Pool, r.Cluster, volume.FormatBytes(max(0, r.BeforeStop())),
+	return fmt.Sprintf("Pool %s in %s has room for %s more before all new recovery points are expendable, and for %s "+
+		"before points are deleted early.", r.Pool, r.Cluster, volume.FormatBytes(max(0, r.BeforeExpendable())),
 		volume.FormatBytes(max(0, r.BeforeDeletion())))
 }
 
-// UsedSize returns the allocated size that the volume of these points had when the agent last took one.
+// UsedSize returns the allocated size that the volume of these points had when the agent last took one. It is zero if
+// all of them are expendable, because the agent keeps no room for those.
 func (l List) UsedSize() int64 {
-	if taken := l.ofAgent(); len(taken) > 0 {
-		return taken[len(taken)-1].Used
+	if !slices.ContainsFunc(l, isGuaranteed) {
+		return 0
+	}
+	for _, p := range slices.Backward(l) {
+		if isOfAgent(p) {
+			return p.Used
+		}
 	}
 	return 0
 }
 
-// checkRoom refuses new points unless their pools could keep the reserve if all volumes with points were overwritten.
-func checkRoom(ctx context.Context, chosen []choice, all []*subject) error {
-	for _, c := range chosen {
-		space, err := c.To.Pool().Space(ctx, c.To.OpenName())
-		if err != nil {
-			return c.To.Cluster.Unreadable("read its used size", err)
+// ledger counts what the points need while a round takes new ones. It is safe for concurrent use.
+type ledger struct {
+	mu sync.Mutex
+	// used is Room.Used by the data pool, and shares has what each volume adds to it.
+	used   map[string]int64
+	shares map[*subject]int64
+	// counts has the number of points by the pool.
+	counts map[string]int
+}
+
+func newLedger(subjects []*subject) *ledger {
+	l := &ledger{used: map[string]int64{}, shares: map[*subject]int64{}, counts: map[string]int{}}
+	for _, s := range subjects {
+		l.counts[s.To.PoolName] += len(s.points)
+		if s.To.Image.Exists() {
+			l.shares[s] = s.points.UsedSize()
+			l.used[dataPoolOf(s.To, s.points)] += l.shares[s]
 		}
-		c.used = space.Used
 	}
-	for _, c := range chosen {
-		room, err := ReadRoom(ctx, c.To, c.points)
-		if err != nil {
+	return l
+}
+
+// admission is the room that a batch of points has been given.
+type admission struct {
+	// used has the allocated size of each volume.
+	used         []int64
+	isExpendable bool
+}
+
+// admit measures the volumes of a batch, and books the room for their new points.
+func (l *ledger) admit(ctx context.Context, batch []choice) (admission, error) {
+	rooms, used := make([]Room, len(batch)), make([]int64, len(batch))
+	errs := forEach(len(batch), func(i int) (err error) {
+		s := batch[i].To
+		if rooms[i], err = ReadRoom(ctx, s, batch[i].points); err != nil {
 			return err
 		}
-		for _, s := range all {
-			switch {
-			case !s.To.Image.Exists() || dataPoolOf(s.To, s.points) != room.Pool:
-			case slices.ContainsFunc(chosen, func(other choice) bool { return other.subject == s }):
-				room.Used += s.used
-			default:
-				room.Used += s.points.UsedSize()
-			}
+		if err := rooms[i].checkReserve(); err != nil {
+			return err
 		}
-		if room.BeforeStop() < 0 {
-			return obstacle.Refuse("no recovery point is taken, because pool %s has only %s free. It needs a reserve "+
-				"of %s, and %s in case the volumes with points are overwritten. Add capacity, or change the "+
-				"annotation %s of a namespace: a lower number frees the space of its oldest points, and with 0 its "+
-				"volumes only count if they are in a consistency group (%s)", room.Pool, volume.FormatBytes(room.Free),
-				volume.FormatBytes(room.Reserve), volume.FormatBytes(room.Used), v1alpha1.RecoveryPointsAnnotation,
-				Page+"#space")
+		space, err := s.Pool().Space(ctx, s.OpenName())
+		used[i] = space.Used
+		return s.Cluster.Unreadable("read its used size", err)
+	})
+	if err := cmp.Or(errs...); err != nil {
+		return admission{}, err
+	}
+	return l.book(batch, rooms, used)
+}
+
+// book makes the points of a batch expendable, unless their pools could keep the reserve if all volumes with guaranteed
+// points were overwritten. It refuses them if a pool has too many. rooms and used have an element for each point.
+func (l *ledger) book(batch []choice, rooms []Room, used []int64) (admission, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	added, growth := map[string]int{}, map[string]int64{}
+	for i, c := range batch {
+		pool := c.To.PoolName
+		if added[pool]++; l.counts[pool]+added[pool] > MaxPerPool {
+			return admission{}, obstacle.Refuse("no recovery point is taken, because pool %s already has %d of them, "+
+				"and the limit is %d. Ask for fewer points with the annotation %s of some namespaces (%s)", pool,
+				l.counts[pool], MaxPerPool, v1alpha1.RecoveryPointsAnnotation, Page+"#limits")
+		}
+		growth[rooms[i].Pool] += used[i] - l.shares[c.subject]
+	}
+	lacksRoom := func(r Room) bool {
+		r.Used = l.used[r.Pool] + growth[r.Pool]
+		return r.BeforeExpendable() < 0
+	}
+	isExpendable := slices.ContainsFunc(rooms, lacksRoom)
+	for i, c := range batch {
+		l.counts[c.To.PoolName]++
+		if !isExpendable {
+			l.used[rooms[i].Pool] += used[i] - l.shares[c.subject]
+			l.shares[c.subject] = used[i]
 		}
 	}
-	return nil
+	return admission{used: used, isExpendable: isExpendable}, nil
+}
+
+// checkReserve refuses a new point if the pool has less than its reserve free.
+func (r Room) checkReserve() error {
+	if r.BeforeDeletion() >= 0 {
+		return nil
+	}
+	return obstacle.Refuse("no recovery point is taken, because pool %s has only %s free, which is less than its "+
+		"reserve of %s. Add capacity, or ask for fewer points with the annotation %s of a namespace (%s)", r.Pool,
+		volume.FormatBytes(r.Free), volume.FormatBytes(r.Reserve), v1alpha1.RecoveryPointsAnnotation, Page+"#space")
 }

@@ -1,12 +1,8 @@
 package points
 
 import (
-	"context"
-	"errors"
 	"slices"
 	"time"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -14,104 +10,80 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file keeps the sets of a consistency group. Each volume gets its part of a set as a temporary point as soon as
-// that has arrived, because a small volume can have moved on by the time that a large one is ready. The first complete
-// set of each period then becomes the regular point of all volumes.
+// This file has the rules for the points of a consistency group, as pure functions. When the group needs a point, each
+// member gets its part of one set as a temporary point. Those become regular once all members have theirs, so a set of
+// which only some parts could be cloned never counts.
 
-// keepSets takes the parts of sets that have arrived for a namespace, and notes its newest set. all are the volumes of
-// all namespaces.
-func (k *Keeper) keepSets(ctx context.Context, inNamespace, all []*subject, now time.Time) error {
-	members := volume.Filter(inNamespace, func(s *subject) bool { return s.Members != nil })
-	if len(members) == 0 {
+// membersOf returns the members of the group among the volumes of one namespace.
+func membersOf(subjects []*subject) []*subject {
+	return volume.Filter(subjects, func(s *subject) bool { return s.Members != nil })
+}
+
+// chooseSet returns the missing parts of the newest set that can be cloned for all members, if any of them needs a
+// point.
+func chooseSet(members []*subject, now time.Time) []choice {
+	isBlocked := func(s *subject) bool { return !s.canTake() || now.Before(s.memory.retry) || s.hasGivenUpOnSet() }
+	if len(members) == 0 || len(members) < len(members[0].Members) || slices.ContainsFunc(members, isBlocked) {
 		return nil
 	}
-	var chosen []choice
-	for _, s := range volume.Filter(members, (*subject).canTake) {
-		if c, exists := s.nextPartOfSet(); exists && !now.Before(s.memory.retry) {
-			chosen = append(chosen, c)
+	available := make([][]time.Time, len(members))
+	for i, s := range members {
+		for _, part := range volume.Filter(s.Parts, s.canClone) {
+			available[i] = append(available[i], part.Set)
 		}
 	}
-	k.takeTogether(ctx, chosen, all, now)
-
-	noteNewestSets(members)
-	regular, superseded := partsToKeep(members), supersededParts(members)
-	return errors.Join(
-		failuresOf(regular, k.rewrite(ctx, regular, "keep the set of %s as a recovery point")),
-		failuresOf(superseded, k.rewrite(ctx, superseded, "mark the set of %s as one from before the failover")))
-}
-
-// supersededParts returns the parts of sets that have to be marked, because their volumes have failed over.
-func supersededParts(members []*subject) []target {
-	var parts []target
+	set := group.NewestCommon(available)
+	if set.IsZero() {
+		return nil
+	}
+	var missing []choice
+	isNeeded := false
 	for _, s := range members {
-		for _, p := range s.points.regular() {
-			if s.IsMirroredBack && !p.Set.IsZero() && !p.IsSuperseded {
-				p.IsSuperseded = true
-				parts = append(parts, target{s, p})
-			}
+		isPart := func(part group.Part) bool { return part.Set.Equal(set) && s.canClone(part) }
+		part := s.Parts[slices.IndexFunc(s.Parts, isPart)]
+		// A member that Ceph can't clone always needs a point, and the others would clone their parts in vain.
+		isNeeded = isNeeded || !IsUnable(s.memory.err) && s.policy.needsPoint(s.points.lastRegular(), part.Time)
+		isTaken := func(p records.Point) bool { return p.IsFinished() && p.Set.Equal(set) }
+		if !slices.ContainsFunc(s.points, isTaken) {
+			missing = append(missing, choice{subject: s, snapshot: part.Snapshot, time: part.Time, set: set})
 		}
 	}
-	return parts
+	if !isNeeded {
+		return nil
+	}
+	return missing
 }
 
-// nextPartOfSet returns the volume's next point if that has the data of a set, and hasn't been taken yet.
-func (s *subject) nextPartOfSet() (choice, bool) {
-	next, exists := s.nextCandidate()
-	for _, set := range s.PeerSets[s.namespace()] {
-		isTaken := slices.ContainsFunc(s.points.Finished(), func(p records.Point) bool { return p.Set.Equal(set.Time) })
-		if exists && !isTaken && !set.Time.IsZero() && set.Snapshots[s.To.ImageName].ID == next.source {
-			next.time = slices.MinFunc([]time.Time{set.Time, next.time}, time.Time.Compare)
-			return choice{subject: s, candidate: next, set: set.Time}, true
-		}
-	}
-	return choice{}, false
+// canClone returns false for the head of the copy, which rbd-mirror can write at any time. It also does so for data
+// from before a repair, whose point would pass for a verified one.
+func (s *subject) canClone(part group.Part) bool {
+	isFromBeforeRepair := s.IsVerified && !part.Time.After(s.memory.lastUnverified)
+	return part.Snapshot != rbd.Head && !isFromBeforeRepair
 }
 
-// withSetSnapshot is like succession.complete for the snapshot of a set, which can come and go between two rounds.
-func (s *subject) withSetSnapshot() rbd.Image {
-	original := s.From.Image
-	if len(original.Snapshots) != 1 {
-		return original
-	}
-	var previous rbd.Snapshot
-	for _, set := range s.PeerSets[s.namespace()] {
-		if own := set.Snapshots[s.To.ImageName]; previous.ID < own.ID && own.ID < original.Newest().ID {
-			previous = rbd.OwnSnapshot(own.ID, own.Size, set.Time)
-		}
-	}
-	if previous.ID == 0 {
-		return original
-	}
-	others := s.otherSnapshots()
-	for id := previous.ID + 1; id < original.Newest().ID; id++ {
-		if !others.Has(id) {
-			return original
-		}
-	}
-	original.Snapshots = []rbd.Snapshot{previous, original.Newest()}
-	return original
+// setPatience is how long a member waits for a set. The other cluster chooses the interval, so it can't depend on that
+// alone.
+func (s *subject) setPatience() time.Duration { return min(s.policy.apart(), group.MaxAge(s.Interval)) }
+
+// awaitsSet returns whether a set is still expected instead of an ordinary point with the data of this time. Sets that
+// arrive but can never be cloned only delay a point.
+func (s *subject) awaitsSet(data, now time.Time) bool {
+	isRecent := data.Sub(s.memory.lastSet) < s.setPatience()
+	return s.Members != nil && isRecent && now.Sub(s.memory.ready) < s.setPatience()
 }
 
-// otherSnapshots returns the IDs that are known to belong to other images in the data pool of the original.
-func (s *subject) otherSnapshots() sets.Set[uint64] {
-	ids := sets.New[uint64]()
-	for name, other := range s.PeerImages {
-		if name == s.To.ImageName || other.DataPool != s.From.Image.DataPool {
-			continue
-		}
-		for _, snapshot := range other.Snapshots {
-			ids.Insert(snapshot.ID)
-		}
-		for _, announced := range s.PeerSets {
-			for _, set := range announced {
-				ids.Insert(set.Snapshots[name].ID)
-			}
-		}
-	}
-	return ids
+// hasGivenUpOnSet returns whether a member has already tried a set after its patience had run out. It then takes an
+// ordinary point.
+func (s *subject) hasGivenUpOnSet() bool {
+	_, isDue := s.dueCandidate()
+	return isDue && !s.memory.ready.IsZero() && s.memory.triedSet.Sub(s.memory.ready) >= s.setPatience()
 }
 
-func noteNewestSets(members []*subject) {
+// noteKeptSet gives the members of a group their keptSet.
+func noteKeptSet(members []*subject) {
+	if len(members) == 0 {
+		return
+	}
 	kept := group.Points{}
 	for _, location := range members[0].Members {
 		kept[location] = nil
@@ -119,58 +91,65 @@ func noteNewestSets(members []*subject) {
 	for _, s := range members {
 		kept[s.To.Location] = s.points.Finished()
 	}
-	newest, whole := kept.NewestComplete(), kept.WholeSets()
+	newest := kept.NewestComplete()
 	for _, s := range members {
-		if s.newestSet = newest; len(whole) > 0 {
-			s.newestWholeSet = whole[len(whole)-1]
-		}
+		s.keptSet = newest
 	}
 }
 
-// partsToKeep returns the temporary parts of the newest set as regular points, if any volume needs one for that period.
+// hasLostKeptSet returns whether its part of keptSet has been deleted or superseded since that was noted.
+func (s *subject) hasLostKeptSet() bool {
+	isPart := func(p records.Point) bool { return p.Set.Equal(s.keptSet.ID) && !p.IsSuperseded }
+	return s.keptSet.Exists() && !slices.ContainsFunc(s.points, isPart)
+}
+
+// newestSet returns the time of the newest set that the copies or the points of all members have, or zero.
+func (s *subject) newestSet() time.Time { return later(s.NewestSet, s.keptSet.Time) }
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// partsToKeep returns the temporary parts of the newest complete set as regular points. It leaves out a set of format
+// 2, which wasn't taken because the policy needed it.
 func partsToKeep(members []*subject) []target {
 	var parts []target
-	isNeeded := false
 	for _, s := range members {
-		p, exists := s.newestSet.Points[s.To.Location]
-		if !exists || !s.canTake() || s.policy.Count == 0 {
-			return nil
-		}
-		// If some parts are regular already, an earlier round has been interrupted.
-		isNeeded = isNeeded || !p.IsTemporary || s.policy.needsPoint(s.points, p.Time)
-		if p.IsTemporary {
+		if p := s.keptSet.Points[s.To.Location]; p.IsTemporary && p.RequestedBy != "" && s.canTake() {
 			p.IsTemporary = false
 			parts = append(parts, target{s, p})
 		}
 	}
-	if !isNeeded {
-		return nil
+	return parts
+}
+
+// supersededParts returns the parts of sets that have to be marked, because their volume has failed over.
+func (s *subject) supersededParts() []target {
+	var parts []target
+	for _, p := range s.points {
+		if s.IsMirroredBack && isRegular(p) && !p.Set.IsZero() && !p.IsSuperseded {
+			p.IsSuperseded = true
+			parts = append(parts, target{s, p})
+		}
 	}
 	return parts
 }
 
-// awaitsSet returns whether a set is still expected instead of an ordinary point with the data of this time. The other
-// cluster chooses the interval, so the limit can't depend on that alone.
-func (s *subject) awaitsSet(data time.Time) bool {
-	return s.newestSet.Exists() && data.Sub(s.newestSet.Time) < min(s.policy.Apart, group.MaxAge(s.Interval))
-}
-
-// expired is Policy.expired with the rules for sets. After a failover, the newest set stays until the volume is
-// mirrored back, because the user can still choose it with --as-of.
-func (s *subject) expired() List {
-	byPolicy := s.policy.expired(s.points, s.IsFollowing)
-	return volume.Filter(s.points, func(p records.Point) bool {
-		isReplaced := p.IsTemporary && (s.IsFollowing || s.IsMirroredBack)
-		return (isReplaced || slices.Contains(byPolicy, p)) && !s.isNeededForSet(p)
-	})
-}
-
-// isNeededForSet returns whether a point is a part of the group's newest set, or of one that can still become complete.
-func (s *subject) isNeededForSet(p records.Point) bool {
-	if s.Members == nil || s.IsMirroredBack || p.Set.IsZero() || !p.IsFinished() {
-		return false
+// isTemporaryOver returns whether a temporary point is no longer needed. After a failover, it stays until the volume is
+// mirrored back, because the user can still choose its set with --as-of.
+func (s *subject) isTemporaryOver(p records.Point) bool {
+	mayDelete := s.IsFollowing || s.policy.Mode == None
+	switch {
+	case s.IsMirroredBack:
+		return true
+	case s.Members == nil:
+		return mayDelete
+	case p.RequestedBy == "":
+		// A set of format 2 is all that a failover has until the copies hold a newer one.
+		return mayDelete && s.newestSet().After(p.Time)
 	}
-	isAnnounced := slices.ContainsFunc(s.PeerSets[s.namespace()],
-		func(set records.Set) bool { return set.Time.Equal(p.Set) })
-	return p.Set.Equal(s.newestSet.ID) || p.Set.Equal(s.newestWholeSet.ID) || isAnnounced && p.Set.After(s.newestSet.ID)
+	return s.policy.Mode == None || mayDelete && !p.Set.Equal(s.keptSet.ID)
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -65,15 +64,12 @@ func TestStatusSaysWhyNoPointsAreTaken(t *testing.T) {
 			change: func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("0") },
 		},
 		"the annotation is wrong": {func(h *drtest.History) { h.West.AskForPoints("1") }, `namespace shop is "1"`},
-		"the agent has stopped": {
-			func(*drtest.History) { time.Sleep(time.Hour) }, "no volume agent is running in west",
-		},
 		"only east asks for them": {
-			func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("") },
-			"Add the annotation in west",
+			change: func(h *drtest.History) { h.East.AskForPoints("3x1h"); h.West.AskForPoints("") },
 		},
+		"they are on hold": {func(h *drtest.History) { h.West.AskForPoints("hold") }, "of namespace shop is hold"},
 		"the pool is too full": {want: "Add capacity", change: func(h *drtest.History) {
-			h.Model.Edit(func() { h.Model.West.Available = drtest.ObjectSize })
+			setFreeSpace(h, 9)
 			h.Advance("fifth")
 		}},
 	} {
@@ -81,7 +77,7 @@ func TestStatusSaysWhyNoPointsAreTaken(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 				c.change(withThreePoints(w))
 				got := w.Command().Status()["a"]
-				require.Equal(t, name != "the agent has stopped", got.State == status.Protected, got.Problems)
+				require.Equal(t, status.Protected, got.State, got.Problems)
 				if c.want == "" {
 					require.Empty(t, got.Warnings)
 					return

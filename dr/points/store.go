@@ -3,6 +3,8 @@ package points
 import (
 	"cmp"
 	"context"
+	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,62 +20,100 @@ import (
 // leaves an image that nobody knows of. The record only counts as finished in between. Whoever takes, deletes or begins
 // to use a point holds the lock of its volume in the point's cluster.
 
-// Read returns the points of all volumes in the side's pool. A point whose image somebody has removed or replaced is
-// unfinished.
-func Read(ctx context.Context, pool *volume.Side) (List, error) {
-	all, _, err := ReadWithRestores(ctx, pool)
-	return all, err
+// Stored is what a pool has recorded about points. Both maps are by the name of the volume's image.
+type Stored struct {
+	// Points includes the unfinished ones. A point whose image somebody has removed or replaced is unfinished.
+	Points   map[string]List
+	Restores map[string]records.Restore
+	// ids has the ID of each image that has been listed, by its name.
+	ids map[string]string
 }
 
-// ReadWithRestores is like Read, but also returns the pool's records.Restores, which are in the same object.
-func ReadWithRestores(ctx context.Context, pool *volume.Side) (List, map[string]records.Restore, error) {
-	stored, err := records.ReadOmap(ctx, pool, records.Points.Object)
-	if err != nil || len(stored) == 0 {
-		return nil, nil, err
-	}
-	ids, err := pool.Pool().ImageIDs(ctx)
-	if err != nil {
-		return nil, nil, pool.Cluster.Unreadable("list the images of pool "+pool.PoolName, err)
-	}
-	return withImages(records.Points.All(stored), ids), records.Restores.All(stored), nil
+// HasImage returns whether the image of a volume with points exists. It only works on the result of ReadPool.
+func (s Stored) HasImage(name string) bool {
+	return s.ids[name] != "" || s.ids[rbd.HiddenName(name)] != ""
 }
 
-// withImages leaves out a record that names an image which can't be a point, or which isn't the one that we have
-// created.
-func withImages(stored map[string]records.Point, ids map[string]string) List {
-	var all List
-	for name, p := range stored {
-		if p.Image != name || !strings.HasPrefix(name, p.Volume+nameInfix) {
-			continue
-		}
-		switch id := ids[name]; {
-		case id == "":
-			p.Kept = rbd.Kept{}
-		case p.IsFinished() && id != p.Kept.ID:
-			continue
-		}
-		all = append(all, p)
+// ReadPool returns the points of all volumes in the side's pool.
+func ReadPool(ctx context.Context, pool *volume.Side) (Stored, error) {
+	return read(ctx, pool, []string{""}, nil)
+}
+
+// ReadVolumes returns the points of the volumes with these images in the side's pool. It takes two requests, whose
+// cost doesn't depend on the points of other volumes.
+func ReadVolumes(ctx context.Context, pool *volume.Side, images ...string) (Stored, error) {
+	var names []string
+	for _, image := range images {
+		names = append(names, image+nameInfix)
 	}
-	slices.SortFunc(all, func(a, b records.Point) int {
-		return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.Image, b.Image))
+	return read(ctx, pool, append(slices.Clip(names), records.Restores.Prefix), names)
+}
+
+// read takes the prefixes of the keys of the records, and those of the names of the images.
+func read(ctx context.Context, pool *volume.Side, keys, names []string) (Stored, error) {
+	found := Stored{Points: map[string]List{}, Restores: map[string]records.Restore{}}
+	err := records.ScanOmap(ctx, pool, records.Points.Object, keys, func(part records.Omap) {
+		maps.Copy(found.Restores, records.Restores.All(part))
+		for key := range part {
+			if p := records.Points.Lookup(part, key); isRecordOf(p, key) {
+				found.Points[p.Volume] = append(found.Points[p.Volume], p)
+			}
+		}
 	})
-	return all
+	if err != nil {
+		return Stored{}, err
+	}
+	if len(found.Points) == 0 {
+		return found, nil
+	}
+	if found.ids, err = pool.Pool().ImageIDs(ctx, names...); err != nil {
+		return Stored{}, pool.Cluster.Unreadable("list the images of pool "+pool.PoolName, err)
+	}
+	for image, list := range found.Points {
+		found.Points[image] = list.withImages(found.ids)
+	}
+	maps.DeleteFunc(found.Points, func(_ string, list List) bool { return len(list) == 0 })
+	return found, nil
+}
+
+// isRecordOf returns false for a record that names another image than its key, or an image that can't be a point.
+func isRecordOf(p records.Point, key string) bool {
+	return p.Image == key && strings.HasPrefix(key, p.Volume+nameInfix)
+}
+
+// withImages sorts the list in place, and leaves out each point whose image isn't the one that we have created.
+func (l List) withImages(ids map[string]string) List {
+	for i, p := range l {
+		if ids[p.Image] == "" {
+			l[i].Kept = rbd.Kept{}
+		}
+	}
+	l = slices.DeleteFunc(l, func(p records.Point) bool { return p.IsFinished() && ids[p.Image] != p.Kept.ID })
+	slices.SortFunc(l, comparePoints)
+	return l
+}
+
+func comparePoints(a, b records.Point) int {
+	return cmp.Or(a.Time.Compare(b.Time), strings.Compare(a.Image, b.Image))
 }
 
 // ReadOf returns the points of the side's volume, including unfinished ones.
 func ReadOf(ctx context.Context, s *volume.Side) (List, error) {
-	all, err := Read(ctx, s)
-	return all.Of(s.ImageName), err
+	found, err := ReadVolumes(ctx, s, s.ImageName)
+	return found.Points[s.ImageName], err
 }
 
-// readOne is like Read, for the point with this image name. The list has at most one element.
+// readOne is like ReadOf, for the point with this image name. The list has at most one element.
 func readOne(ctx context.Context, s *volume.Side, name string) (List, error) {
 	stored, _, err := records.Points.Get(ctx, s, name)
 	if err != nil {
 		return nil, err
 	}
+	if !isRecordOf(stored, name) {
+		return nil, nil
+	}
 	i, err := observe.DescribeImage(ctx, s, s.PoolName, name)
-	return withImages(map[string]records.Point{name: stored}, map[string]string{name: i.ID}), err
+	return List{stored}.withImages(map[string]string{name: i.ID}), err
 }
 
 // Take keeps a snapshot of the side's image as a point, and returns the point. The snapshot can be rbd.Head if the
@@ -93,11 +133,22 @@ func Take(
 		return records.Points.Put(ctx, s, p.Image, p)
 	})
 	if rbd.HasNumber(err, rbd.Unsupported) {
-		return p, obstacle.Refuse("Ceph in %s can't clone its copy. Recovery points need the image feature layering, "+
-			"and Ceph %d or later in the standby cluster and in the image of its volume agent", s.Cluster.Name,
-			rbd.FirstCloningRelease)
+		return p, unableError{obstacle.Refuse("Ceph in %s can't clone its copy. Recovery points need the image "+
+			"feature layering, and Ceph %d or later in the standby cluster and in the image of its volume agent",
+			s.Cluster.Name, rbd.FirstCloningRelease)}
 	}
 	return p, err
+}
+
+// unableError means that a cluster can't keep any point of a volume until somebody upgrades it or changes the image.
+type unableError struct{ error }
+
+func (e unableError) Unwrap() error { return e.error }
+
+// IsUnable returns whether an error means that the cluster can't keep any point of the volume.
+func IsUnable(err error) bool {
+	_, isUnable := errors.AsType[unableError](err)
+	return isUnable
 }
 
 // CheckUnused refuses a point of which a rehearsal or anything else has a clone, or that a client has open.

@@ -1,6 +1,7 @@
 package points
 
 import (
+	"iter"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -24,22 +25,33 @@ type succession struct {
 	explained uint64
 }
 
-// advance takes over a new state of the original. others are the images of the same cluster and pool.
-func (s succession) advance(original rbd.Image, others []rbd.Image) succession {
+// snapshotIDs has the IDs of the mirror snapshots of some images of one cluster, by their data pool.
+type snapshotIDs map[string]sets.Set[uint64]
+
+func snapshotIDsOf(images iter.Seq[rbd.Image]) snapshotIDs {
+	ids := snapshotIDs{}
+	for i := range images {
+		if ids[i.DataPool] == nil {
+			ids[i.DataPool] = sets.New[uint64]()
+		}
+		for _, snapshot := range i.Snapshots {
+			ids[i.DataPool].Insert(snapshot.ID)
+		}
+	}
+	return ids
+}
+
+// advance takes over a new state of the original. inPool are the snapshots of all images in its pool.
+func (s succession) advance(original rbd.Image, inPool snapshotIDs) succession {
 	if s.imageID != original.ID {
 		s = succession{imageID: original.ID}
 	}
-	taken := sets.New[uint64]()
-	for _, other := range others {
-		if other.ID == original.ID || other.DataPool != original.DataPool {
-			continue
-		}
-		for _, snapshot := range other.Snapshots {
-			taken.Insert(snapshot.ID)
-		}
+	isOfOther := func(id uint64) bool {
+		isOwn := slices.ContainsFunc(original.Snapshots, func(own rbd.Snapshot) bool { return own.ID == id })
+		return !isOwn && inPool[original.DataPool].Has(id)
 	}
 	explain := func() {
-		for taken.Has(s.explained + 1) {
+		for isOfOther(s.explained + 1) {
 			s.explained++
 		}
 	}

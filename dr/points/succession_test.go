@@ -1,6 +1,7 @@
 package points
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -36,7 +37,8 @@ func TestRemovedSnapshotIsOnlyRememberedIfNoneCanHaveFollowedIt(t *testing.T) {
 			var original rbd.Image
 			for _, r := range c.rounds {
 				original = image("a", "", r[0])
-				s = s.advance(original, []rbd.Image{original, image("b", c.otherDataPool, r[1])})
+				s = s.advance(original,
+					snapshotIDsOf(slices.Values([]rbd.Image{original, image("b", c.otherDataPool, r[1])})))
 			}
 			require.Equal(t, image("a", "", c.want), s.complete(original))
 		})

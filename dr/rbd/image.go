@@ -166,11 +166,6 @@ type Snapshot struct {
 
 const ownPrefix = ".mirror.primary."
 
-// OwnSnapshot describes a snapshot that a primary image has taken, but no longer lists. size is in bytes.
-func OwnSnapshot(id uint64, size int64, taken time.Time) Snapshot {
-	return Snapshot{ID: id, Name: ownPrefix, Size: size, Timestamp: taken.UTC().Format(time.ANSIC)}
-}
-
 // IsOwn returns whether the image took the snapshot itself while it was primary, rather than receiving it from the
 // peer. It looks at the name, because the state "demoted" is used both for a demotion and for its copy.
 func (s Snapshot) IsOwn() bool { return strings.HasPrefix(s.Name, ownPrefix) }

@@ -29,7 +29,8 @@ func (p Pool) RemoveKept(ctx context.Context, image string) error {
 	return p.do(ctx, "remove_image", image, KeptSnapshot)
 }
 
-// ImageIDs returns the ID of each image outside of the trash by its name. It doesn't open any image.
-func (p Pool) ImageIDs(ctx context.Context) (map[string]string, error) {
-	return ask[map[string]string](ctx, p, "image_ids")
+// ImageIDs returns the ID of each image outside of the trash by its name. With prefixes, it only returns the images
+// whose names continue one of them. It doesn't open any image.
+func (p Pool) ImageIDs(ctx context.Context, prefixes ...string) (map[string]string, error) {
+	return ask[map[string]string](ctx, p, "image_ids", prefixes)
 }

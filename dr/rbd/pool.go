@@ -147,6 +147,18 @@ func (p Pool) WholeOmap(ctx context.Context, object string) (map[string]string, 
 	return ask[map[string]string](ctx, p, "whole_omap", object)
 }
 
+// OmapPart is a part of an omap, of a few MiB at most.
+type OmapPart struct {
+	Entries map[string]string `json:"entries"`
+	// Last is the key after which the next part begins. It is empty in the last part.
+	Last string `json:"last,omitempty"`
+}
+
+// OmapPart returns the next entries after a key, among those whose keys continue one of the prefixes.
+func (p Pool) OmapPart(ctx context.Context, object string, prefixes []string, after string) (OmapPart, error) {
+	return ask[OmapPart](ctx, p, "omap_part", object, prefixes, after)
+}
+
 // SetOmap sets keys in the omap of a RADOS object in one atomic write. An empty value removes its key.
 func (p Pool) SetOmap(ctx context.Context, object string, values map[string]string) error {
 	return p.do(ctx, "set_omap", object, values)

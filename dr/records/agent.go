@@ -50,9 +50,10 @@ type Image struct {
 	NotChecked []volume.Subject `json:"notChecked,omitempty"`
 	// IsUnknown is true if Problem only has failed requests, which leave the state of the volume unknown.
 	IsUnknown bool `json:"isUnknown,omitempty"`
-	// PointsProblem says why the copy doesn't get the recovery points that its Namespace asks for.
-	PointsProblem string `json:"pointsProblem,omitempty"`
-	Group         Group  `json:"group,omitzero"`
+	// PointsProblem says why the copy doesn't get its recovery points. CannotKeepPoints is true if Ceph can't clone it.
+	PointsProblem    string `json:"pointsProblem,omitempty"`
+	CannotKeepPoints bool   `json:"cannotKeepPoints,omitempty"`
+	Group            Group  `json:"group,omitzero"`
 }
 
 // ImageIn returns the record for the image with this name and global ID from the omap of Images or PeerImages, or the

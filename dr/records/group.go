@@ -40,12 +40,3 @@ type MirrorRun struct {
 	Started time.Time `json:"started,omitzero"`
 	Ended   time.Time `json:"ended,omitzero"`
 }
-
-// Set is TEMP
-type Set struct {
-	Time      time.Time
-	Snapshots map[string]struct {
-		ID   uint64
-		Size int64
-	}
-}

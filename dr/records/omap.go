@@ -16,6 +16,21 @@ func ReadOmap(ctx context.Context, s *volume.Side, object string) (Omap, error) 
 	return found, s.Cluster.Unreadable("read "+object+" of pool "+s.PoolName, err)
 }
 
+// ScanOmap passes the entries whose keys continue one of the prefixes to use, a few MiB at a time. Unlike ReadOmap, it
+// works however large the object is.
+func ScanOmap(ctx context.Context, s *volume.Side, object string, prefixes []string, use func(Omap)) error {
+	for after := ""; ; {
+		part, err := s.Pool().OmapPart(ctx, object, prefixes, after)
+		if err != nil {
+			return s.Cluster.Unreadable("read "+object+" of pool "+s.PoolName, err)
+		}
+		use(part.Entries)
+		if after = part.Last; after == "" {
+			return nil
+		}
+	}
+}
+
 // maxWriteBytes keeps one write well below the size that an OSD accepts.
 const maxWriteBytes = 4 << 20
 

@@ -28,6 +28,9 @@ type PointSummary struct {
 	// consistency group, but got an ordinary point because no set had arrived.
 	Set          time.Time `json:"set,omitzero"`
 	IsWithoutSet bool      `json:"withoutSet,omitempty"`
+	// IsExpendable is true if the pool had no room for a complete overwrite when the point was taken. The agent may
+	// delete all such points to keep the mirror going.
+	IsExpendable bool `json:"expendable,omitempty"`
 }
 
 // String returns the time of the point for a message, with its marks.
@@ -64,6 +67,18 @@ func (s PointSummary) Doubt() string {
 	return ""
 }
 
+// Requester says what has asked for a point.
+type Requester string
+
+// The values of Requester.
+const (
+	// ByDefault means that the Namespace had no annotation, and ByAnnotation that it had one.
+	ByDefault    Requester = "default"
+	ByAnnotation Requester = "annotation"
+	// ByCommand is for a state that a command has discarded.
+	ByCommand Requester = "command"
+)
+
 // Point is the record of a recovery point.
 type Point struct {
 	PointSummary
@@ -75,7 +90,10 @@ type Point struct {
 	DataPool string `json:"dataPool,omitempty"`
 	// Used is the allocated size of the volume in bytes when the agent took the point, and zero for other points.
 	Used int64 `json:"used,omitempty"`
-	// IsTemporary is true for a part of a set that only stays until the next set is complete.
+	// RequestedBy is empty in format 2, in which removing the annotation was the way to keep points from expiring.
+	RequestedBy Requester `json:"requestedBy,omitempty"`
+	// IsTemporary is true for a part of a set until all members have theirs. In format 2, it is also true for the
+	// newest set of a group, which only stays until the next one has arrived.
 	IsTemporary bool `json:"temporary,omitempty"`
 	// IsSuperseded is true for a part of a set if the volume has been primary in this cluster since. The set then lacks
 	// writes that a failover has already carried over, so only --as-of chooses it.

@@ -60,7 +60,7 @@ func TestRehearsalOfAPointWorksWhateverHappenedToTheVolume(t *testing.T) {
 			h.Round()
 		},
 		"the standby PVC was retired": func(h *drtest.History) {
-			h.West.AskForPoints("")
+			h.West.AskForPoints("hold")
 			h.East.DeleteClaim("a")
 			h.Round()
 			time.Sleep(2 * drtest.RetirementDelay)
@@ -68,7 +68,7 @@ func TestRehearsalOfAPointWorksWhateverHappenedToTheVolume(t *testing.T) {
 			h.West.RequireRetired("a")
 		},
 		"the PVC was created again": func(h *drtest.History) {
-			h.West.AskForPoints("")
+			h.West.AskForPoints("hold")
 			h.East.DeleteClaim("a")
 			h.East.Provision("a", "successor")
 			h.Command().Must(drtest.RunProtect)

@@ -38,7 +38,7 @@ func (r resyncer) announcePoints(ctx context.Context, t *task) error {
 	if len(kept) == 0 {
 		return nil
 	}
-	end, err := describeExpiry(ctx, s)
+	end, err := describeExpiry(ctx, s, kept)
 	if err != nil {
 		return err
 	}
@@ -57,19 +57,19 @@ func (r resyncer) announcePoints(ctx context.Context, t *task) error {
 }
 
 // describeExpiry returns a clause that says when the points of a side will be deleted once it is the standby.
-func describeExpiry(ctx context.Context, s *volume.Side) (string, error) {
+func describeExpiry(ctx context.Context, s *volume.Side, kept points.List) (string, error) {
 	name := s.Owner.Key.Namespace
 	namespace, err := s.Cluster.Namespace(ctx, name)
 	if err != nil {
 		return "", err
 	}
-	// The agent treats an invalid annotation like a missing one, and reports it.
+	// The agent treats an invalid annotation like hold, and reports it.
 	switch policy, _ := points.PolicyOf(namespace); {
-	case policy.Count > 0:
-		return "new points have replaced them", nil
-	case policy.DeletesAll():
+	case policy.Mode == points.None:
 		return fmt.Sprintf("its volume agent deletes them, as namespace %s asks", name), nil
+	case policy.Mode == points.Hold || len(policy.Spared(kept)) > 0:
+		return fmt.Sprintf("you set the annotation %s of namespace %s there to 0, or to the points that should "+
+			"replace them", v1alpha1.RecoveryPointsAnnotation, name), nil
 	}
-	return fmt.Sprintf(`you set the annotation %s of namespace %s there to "0", because that namespace doesn't ask `+
-		"for new points", v1alpha1.RecoveryPointsAnnotation, name), nil
+	return "new points have replaced them", nil
 }

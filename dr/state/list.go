@@ -69,7 +69,7 @@ func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]
 		return nil
 	})
 	err := volume.ForEach(listings, func(l *Listing) error { return l.readNewest(ctx) })
-	pools := poolPoints{}
+	pools := newPoolPoints(namespaces)
 	for _, n := range namespaces {
 		n.readPoints(ctx, pools)
 	}
@@ -133,32 +133,49 @@ func (n *Namespace) readPoints(ctx context.Context, pools poolPoints) {
 	}
 }
 
-// poolPoints has what has been read of each pool, by its Location without an image.
-type poolPoints map[volume.Location]struct {
-	byVolume map[string]points.List
-	restores map[string]records.Restore
-	err      error
+// poolPoints has the points of each pool, by its Location without an image.
+type poolPoints map[volume.Location]*pointsOfPool
+
+// pointsOfPool reads the points of all volumes that can matter together, when the first of them is needed.
+type pointsOfPool struct {
+	images []string
+	isRead bool
+	stored points.Stored
+	err    error
+}
+
+func newPoolPoints(namespaces []*Namespace) poolPoints {
+	pools := poolPoints{}
+	for _, n := range namespaces {
+		for _, l := range slices.Concat(n.Selected, n.Others) {
+			pool := pools.of(l)
+			pool.images = append(pool.images, l.ImageName)
+		}
+	}
+	return pools
+}
+
+func (pools poolPoints) of(l *Listing) *pointsOfPool {
+	at := volume.Location{RookNamespace: l.RookNamespace, PoolName: l.PoolName}
+	if pools[at] == nil {
+		pools[at] = &pointsOfPool{}
+	}
+	return pools[at]
 }
 
 // fill gives a listing its points and its Restore.
 func (pools poolPoints) fill(ctx context.Context, l *Listing) {
-	at := volume.Location{RookNamespace: l.RookNamespace, PoolName: l.PoolName}
-	pool, isRead := pools[at]
-	if !isRead {
-		var all points.List
-		all, pool.restores, pool.err = points.ReadWithRestores(ctx, l.Side)
-		pool.byVolume = map[string]points.List{}
-		for _, p := range all.Finished() {
-			pool.byVolume[p.Volume] = append(pool.byVolume[p.Volume], p)
-		}
-		pools[at] = pool
+	pool := pools.of(l)
+	if !pool.isRead {
+		pool.stored, pool.err = points.ReadVolumes(ctx, l.Side, pool.images...)
+		pool.isRead = true
 	}
 	l.Points, l.PointsErr, l.Restore = nil, pool.err, records.Restore{}
-	for _, p := range pool.byVolume[l.ImageName] {
+	for _, p := range pool.stored.Points[l.ImageName].Finished() {
 		l.Points = append(l.Points, l.stateOf(p))
 	}
 	// A resync replaces the image, and the record then no longer applies.
-	if restore := pool.restores[l.ImageName]; restore.ImageID == l.Image.ID || !l.Image.Exists() {
+	if restore := pool.stored.Restores[l.ImageName]; restore.ImageID == l.Image.ID || !l.Image.Exists() {
 		l.Restore = restore
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -89,8 +90,12 @@ func readPointSpecs(ctx context.Context, pool *volume.Side, trash []rbd.TrashEnt
 	if !slices.ContainsFunc(trash, func(entry rbd.TrashEntry) bool { return len(entry.Clones) > 0 }) {
 		return nil, nil
 	}
-	all, err := points.Read(ctx, pool)
-	return all.Specs(pool.PoolName), err
+	stored, err := points.ReadPool(ctx, pool)
+	var specs []string
+	for _, list := range stored.Points {
+		specs = append(specs, list.Specs(pool.PoolName)...)
+	}
+	return specs, err
 }
 
 // findDiscarded returns the entries of a pool's trash that belonged to the selected PVCs, sorted by their PVCs.
@@ -98,7 +103,8 @@ func findDiscarded(
 	selection pvc.Selection, pool *volume.Side, trash []rbd.TrashEntry, pointSpecs []string, hasPeer bool,
 	now time.Time,
 ) []Discarded {
-	isNoPoint := func(clone string) bool { return !slices.Contains(pointSpecs, clone) }
+	known := sets.New(pointSpecs...)
+	isNoPoint := func(clone string) bool { return !known.Has(clone) }
 	var found []Discarded
 	for _, entry := range trash {
 		pv := records.DecodePV(entry.Metadata, pool.PoolName+"/"+entry.Name)

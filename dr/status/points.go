@@ -1,14 +1,10 @@
 package status
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -23,15 +19,27 @@ type Points struct {
 	Cluster string `json:"cluster"`
 	// List is sorted from the oldest to the newest point, and is never empty.
 	List []records.PointSummary `json:"points"`
+	// Spared is the number of points that don't expire until the namespace in that cluster gets an annotation.
+	Spared int `json:"keptUntilAnnotated,omitempty"`
 }
 
-// String names the oldest and the newest point.
+// String names the oldest and the newest point, and says which of them aren't kept as usual.
 func (p Points) String() string {
-	if len(p.List) == 1 {
-		return fmt.Sprintf("%s has a recovery point as of %s", p.Cluster, p.List[0])
-	}
-	return fmt.Sprintf("%s has %d recovery points, from %s to %s", p.Cluster, len(p.List), p.List[0],
+	text := fmt.Sprintf("%s has %d recovery points, from %s to %s", p.Cluster, len(p.List), p.List[0],
 		p.List[len(p.List)-1])
+	if len(p.List) == 1 {
+		text = fmt.Sprintf("%s has a recovery point as of %s", p.Cluster, p.List[0])
+	}
+	expendable := volume.Filter(p.List, func(point records.PointSummary) bool { return point.IsExpendable })
+	if len(expendable) > 0 {
+		text += fmt.Sprintf(". The pool lacked the room for a complete overwrite of the volume, so %d of %d are "+
+			"expendable, and wouldn't survive one", len(expendable), len(p.List))
+	}
+	if p.Spared > 0 {
+		text += fmt.Sprintf(". %d of %d are from before the default applied, and don't expire until the namespace "+
+			"there gets the annotation %s", p.Spared, len(p.List), v1alpha1.RecoveryPointsAnnotation)
+	}
+	return text
 }
 
 // ImagePoints are Points together with the image that they were taken from.
@@ -58,28 +66,27 @@ func readPoints(ctx context.Context, report *Report, clusters ...*volume.Invento
 			if _, err := observe.PoolInfo(ctx, pool); err != nil {
 				continue
 			}
-			list, err := points.Read(ctx, pool)
+			stored, err := points.ReadPool(ctx, pool)
 			if err != nil && !rbd.HasNumber(err, rbd.NotFound) {
 				report.Notes = append(report.Notes, err.Error())
 			}
-			found = append(found, groupByImage(pool, list)...)
-			addRooms(ctx, report, pool, list)
-			if len(list.Finished()) > 0 {
+			inPool := describePoints(ctx, pool, stored)
+			if len(inPool) > 0 {
+				addRooms(ctx, report, pool, stored)
 				addExposure(ctx, report, pool)
 			}
+			found = append(found, inPool...)
 		}
 	}
 	return found
 }
 
-// addRooms adds the volumes of these points to the rooms of their data pools.
-func addRooms(ctx context.Context, report *Report, pool *volume.Side, list points.List) {
-	for _, group := range groupByImage(pool, list) {
-		s := *pool
-		s.ImageName = strings.TrimPrefix(group.Image, pool.PoolName+"/")
-		err := observe.ReadImage(ctx, &s)
-		room, roomErr := points.ReadRoom(ctx, &s, list.Of(s.ImageName))
-		if err := cmp.Or(err, roomErr); err != nil {
+// addRooms adds the volumes with points to the rooms of their data pools.
+func addRooms(ctx context.Context, report *Report, pool *volume.Side, stored points.Stored) {
+	for _, image := range slices.Sorted(maps.Keys(stored.Points)) {
+		list := stored.Points[image]
+		room, err := points.ReadRoom(ctx, pool, list)
+		if err != nil {
 			report.Notes = append(report.Notes, err.Error())
 			return
 		}
@@ -88,25 +95,30 @@ func addRooms(ctx context.Context, report *Report, pool *volume.Side, list point
 		if i < 0 {
 			i, report.Rooms = len(report.Rooms), append(report.Rooms, room)
 		}
-		if s.Image.Exists() {
-			report.Rooms[i].Used += list.Of(s.ImageName).UsedSize()
+		if stored.HasImage(image) {
+			report.Rooms[i].Used += list.UsedSize()
 		}
 	}
 }
 
-func groupByImage(pool *volume.Side, list points.List) []ImagePoints {
-	byImage := map[string]points.List{}
-	for _, p := range list.Finished() {
-		byImage[p.Volume] = append(byImage[p.Volume], p)
+func describePoints(ctx context.Context, pool *volume.Side, stored points.Stored) []ImagePoints {
+	var described []ImagePoints
+	for _, image := range slices.Sorted(maps.Keys(stored.Points)) {
+		list := stored.Points[image]
+		p := ImagePoints{
+			Cluster: pool.Cluster.Name, List: list.Summaries(),
+			Namespace: list[0].Namespace, Image: pool.PoolName + "/" + image,
+		}
+		// The command reports a namespace that it can't read, and an invalid annotation, elsewhere.
+		if namespace, err := pool.Cluster.Namespace(ctx, p.Namespace); err == nil {
+			policy, _ := points.PolicyOf(namespace)
+			p.Spared = len(policy.Spared(list))
+		}
+		if len(p.List) > 0 {
+			described = append(described, p)
+		}
 	}
-	var groups []ImagePoints
-	for _, name := range slices.Sorted(maps.Keys(byImage)) {
-		groups = append(groups, ImagePoints{
-			Cluster: pool.Cluster.Name, List: byImage[name].Summaries(),
-			Namespace: byImage[name][0].Namespace, Image: pool.PoolName + "/" + name,
-		})
-	}
-	return groups
+	return described
 }
 
 // assignPoints gives each volume its points. It returns the remaining ones of a namespace, or of all namespaces if
@@ -127,7 +139,7 @@ func assignPoints(all []ImagePoints, volumes []Status, namespace string) []Image
 	return remaining
 }
 
-// checkPoints warns if a Namespace asks for recovery points that the copy in its cluster doesn't get.
+// checkPoints warns if the copy in a cluster doesn't get recovery points, although its Namespace hasn't opted out.
 func checkPoints(v *verdict, d observe.Direction) {
 	s, agent := d.Here, d.Here.Agent
 	if !s.HasCopy() || s.Namespace == nil {
@@ -136,26 +148,25 @@ func checkPoints(v *verdict, d observe.Direction) {
 	switch policy, err := points.PolicyOf(s.Namespace); {
 	case err != nil:
 		v.addWarning("in %s, %s", s.Cluster.Name, err)
-	case !policy.IsSet && d.There.Image.IsPrimary() && asksForPoints(d.There.Namespace):
-		v.addWarning("no recovery points are taken, because namespace %s only has the annotation %s in %s, where the "+
-			"volume is primary. Add the annotation in %s too", v.seen.Key.Namespace, v1alpha1.RecoveryPointsAnnotation,
-			d.There.Cluster.Name, s.Cluster.Name)
-	case policy.Count == 0:
-	case agent.Err != nil:
-		v.addWarning("it is unknown whether recovery points are being taken: %s", agent.Err)
-	case agent.IsSilent:
-		v.addWarning("no recovery points are taken, because no volume agent is running in %s for pool %s",
-			s.Cluster.Name, s.PoolName)
+	case policy.Mode == points.Hold:
+		v.addWarning("no recovery points are taken or deleted in %s while the annotation %s of namespace %s is hold",
+			s.Cluster.Name, v1alpha1.RecoveryPointsAnnotation, v.seen.Key.Namespace)
+	case policy.Mode == points.None || agent.IsSilent || agent.Record.CannotKeepPoints:
 	case agent.Record.PointsProblem != "":
 		v.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
 			records.QuoteAgent(agent.Record.PointsProblem))
 	}
 }
 
-func asksForPoints(namespace *corev1.Namespace) bool {
-	if namespace == nil {
-		return false
+// checkCanKeepPoints checks that the standby is able to keep recovery points, unless it has opted out. It goes by the
+// record of the agent there, so that the other agent comes to the same result.
+func checkCanKeepPoints(v *verdict) {
+	for _, d := range v.seen.Directions() {
+		s, agent := d.Here, d.Here.Agent
+		if v.Released == nil && s.HasCopy() && !agent.IsSilent && agent.Record.CannotKeepPoints {
+			v.addProblem("%s can't keep recovery points of it: %s. Upgrade what is missing, or do without points by "+
+				"setting the annotation %s of namespace %s there to 0", s.Cluster.Name,
+				records.QuoteAgent(agent.Record.PointsProblem), v1alpha1.RecoveryPointsAnnotation, v.seen.Key.Namespace)
+		}
 	}
-	policy, err := points.PolicyOf(namespace)
-	return err == nil && policy.Count > 0
 }

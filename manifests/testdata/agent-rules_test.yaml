@@ -311,7 +311,7 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
             exp_annotations:
               summary: A PVC isn't getting its recovery points
-              description: PVC shop/data isn't getting the recovery points that its namespace asks for. The PVC's Events in this cluster say why.
+              description: PVC shop/data isn't getting its recovery points. The PVC's Events in this cluster say why.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
       - {alertname: VolumeRecoveryPointsNotTaken, eval_time: 50m, exp_alerts: []}
 
@@ -329,7 +329,7 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, persistentvolumeclaim: data}
             exp_annotations:
               summary: Recovery points were deleted for lack of space
-              description: PVC shop/data has lost its newest recovery points, because its pool had less than its reserve free. The PVC's Events in this cluster list them.
+              description: PVC shop/data has lost some recovery points, because its pool was running out of space. The PVC's Events in this cluster list them.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsdeletedearly
       - alertname: VolumePoolExhausted
         eval_time: 8m

@@ -4,6 +4,7 @@ The only operation in this module that writes is set_metadata.
 """
 import contextlib
 import threading
+from typing import Optional
 
 import rados
 import rbd
@@ -13,7 +14,7 @@ from ops.connection import own_clients
 from ops.execution import Failure, in_parallel, run_program
 from ops.mirror_status import report_of
 from ops.objects import object_set_size
-from ops.omaps import omap_entries
+from ops.omaps import entries_below, omap_entries
 from ops.restrictions import restrictions_of
 from ops.set_labels import label_of
 from ops.trash_entries import trash_entries
@@ -145,8 +146,12 @@ def images(pool):
     return found
 
 
-def image_ids(pool):
-    return {image["name"]: image["id"] for image in rbd.RBD().list2(pool)}
+def image_ids(pool: rados.Ioctx, prefixes: Optional[list[str]] = None) -> dict[str, str]:
+    if not prefixes:
+        return {image["name"]: image["id"] for image in rbd.RBD().list2(pool)}
+    entries = entries_below(pool, "rbd_directory", ["name_" + prefix for prefix in prefixes])
+    # The ID follows its length, which takes four bytes.
+    return {key.removeprefix("name_"): value[4:].decode() for key, value in entries}
 
 
 def deletions(pool, name):

@@ -2,12 +2,17 @@
 
 Ceph, its CSI driver and rook-clusterset all keep their records about images in omaps.
 """
+from collections import deque
+from collections.abc import Iterator
+
 import rados
 
 from ops.execution import Failure
 
 # This limits the memory that the records of another cluster can take.
 MAX_OMAP = 32 << 20
+# This limits one answer of omap_part.
+MAX_PART = 4 << 20
 # This is LIBRADOS_OPERATION_FULL_FORCE, which the bindings lack.
 FULL_FORCE = 128
 
@@ -22,21 +27,50 @@ def omap(pool, name, keys):
         return {key: (value or b"").decode(errors="replace") for key, value in entries}
 
 
+def read_page(pool: rados.Ioctx, name: str, after: str, prefix: str) -> list[tuple[str, bytes]]:
+    """Returns the next few keys that have a prefix, with their values. The OSD limits the size of an answer."""
+    with rados.ReadOpCtx() as operation:
+        entries, _ = pool.get_omap_vals(operation, after, prefix, 256)
+        try:
+            pool.operate_read_op(operation, name)
+        except rados.ObjectNotFound:
+            return []
+        return [(key, value or b"") for key, value in entries]
+
+
 def omap_entries(pool, name, prefix):
-    """Yields the keys that have a prefix, with their values. It reads in pages, because the OSD limits an answer."""
+    """Yields the keys that have a prefix, with their values."""
     after = ""
-    while True:
-        with rados.ReadOpCtx() as operation:
-            entries, _ = pool.get_omap_vals(operation, after, prefix, 256)
-            try:
-                pool.operate_read_op(operation, name)
-            except rados.ObjectNotFound:
-                return
-            entries = [(key, value or b"") for key, value in entries]
-        if not entries:
-            return
-        yield from entries
-        after = entries[-1][0]
+    while page := read_page(pool, name, after, prefix):
+        yield from page
+        after = page[-1][0]
+
+
+def entries_below(pool: rados.Ioctx, name: str, prefixes: list[str], after: str = "") -> Iterator[tuple[str, bytes]]:
+    """Yields the keys that continue one of the prefixes, with their values, in ascending order.
+
+    A page serves all prefixes that it reaches, and the next one skips to the first prefix that is left. So neither many
+    prefixes nor many other keys take many reads.
+    """
+    pending = deque(sorted(prefixes))
+    while pending and (page := read_page(pool, name, max(after, pending[0]), "")):
+        for key, value in page:
+            while pending and key > pending[0] and not key.startswith(pending[0]):
+                pending.popleft()
+            if pending and key > pending[0]:
+                yield key, value
+        after = page[-1][0]
+
+
+def omap_part(pool: rados.Ioctx, name: str, prefixes: list[str], after: str) -> dict[str, object]:
+    """Returns the first few MiB of entries_below. If more may follow, "last" is the key to continue after."""
+    found, size = {}, 0
+    for key, value in entries_below(pool, name, prefixes, after):
+        found[key] = value.decode(errors="replace")
+        size += len(key) + len(value)
+        if size > MAX_PART:
+            return {"entries": found, "last": key}
+    return {"entries": found}
 
 
 def whole_omap(pool, name):

@@ -16,7 +16,7 @@ OPERATIONS = {function.__name__: function for function in (
 
     pools.command, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space, pools.space,
 
-    omaps.omap, omaps.whole_omap, omaps.set_omap, omaps.remove_object,
+    omaps.omap, omaps.whole_omap, omaps.omap_part, omaps.set_omap, omaps.remove_object,
 
     images.describe, images.report, images.descendants, images.clients, images.images, images.image_ids,
     images.deletions, images.image_versions, images.transfers, images.metadata, images.set_metadata,

@@ -76,6 +76,8 @@ const (
 	anyRange   = `(` + ipv4Range + `|` + ipv6Range + `)`
 	jsonString = `\s*"([^"\\]|\\.)*"\s*`
 	jsonPair   = jsonString + `:` + jsonString
+	// pointsTier is one item of a list of recovery points. Only the volume agent can add up their numbers.
+	pointsTier = `(1?[0-9]{1,2}|200) *x *[1-9][0-9]{0,3}[smhd]`
 )
 
 var (
@@ -204,10 +206,11 @@ var keys = []Key{
 	},
 	{
 		Name: v1alpha1.RecoveryPointsAnnotation, Place: Annotation,
-		Pattern: `0|(1?[0-9]{1,2}|200)x[1-9][0-9]{0,3}[smhd]`,
-		Allowed: "a number of up to 200 and an interval, such as 24x1h, or 0",
+		Pattern: ` *(0|hold|` + pointsTier + `([ ,]+` + pointsTier + `)*,?) *`,
+		Allowed: "a list such as 24x1h,7x1d with up to 200 points in all, or 0, or hold",
 		Meaning: "On an application's namespace in the standby cluster, how many recovery points the volume agent " +
-			"keeps for each PVC, and how far apart. 0 deletes them.",
+			"keeps for each PVC, and how far apart. Without it, that is 24x1h,7x1d. 0 deletes them, and with hold " +
+			"none is taken or deleted.",
 		read: notForTheManager,
 	},
 	{
