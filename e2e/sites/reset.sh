@@ -33,7 +33,8 @@ empty_pools() {
 	k -n rook-ceph exec deployment/rook-ceph-tools -- sh -c '
 		left=
 		for pool in $(ceph osd pool ls | grep "^$0"); do
-			for image in $(rbd ls $pool); do
+			# In this order, recovery points come before their parents.
+			for image in $(rbd ls $pool | sort -r); do
 				rbd mirror image disable --force $pool/$image
 				rbd snap purge --no-progress $pool/$image
 				rbd rm --no-progress $pool/$image

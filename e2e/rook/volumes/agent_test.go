@@ -204,7 +204,7 @@ func (*labelled) protectTowardsEast(s scene) {
 	s.T.Notef("%s", s.RunPages("prune", rig.Edit{Pattern: "--all", Text: "--all --yes --accept=deleted-by-mistake"}))
 	// East also has the template, which has opted out.
 	for i, p := range []place{s.west, s.east} {
-		require.Len(s.T, strings.Fields(p.toolbox("rbd ls "+s.pool)), 2+i, p.ceph.ID)
+		require.Len(s.T, strings.Fields(p.toolbox("rbd ls "+s.pool+" | grep -v -e -point-")), 2+i, p.ceph.ID)
 		classes := p.kubectl("get pv -o jsonpath={.items[*].spec.storageClassName}")
 		require.Equal(s.T, 2+i, strings.Count(classes, s.pool), p.ceph.ID)
 	}

@@ -78,7 +78,9 @@ func (a *byCommands) protectAndRehearse(s scene) {
 	require.Contains(s.T, inWest, inEast)
 	require.Equal(s.T, a.files, s.rehearsal().files("app", "/data"))
 	s.RunPages("example-end", endsRehearsal)
-	require.NotContains(s.T, s.west.toolbox("rbd snap ls --all "+a.disk.Spec()), "trash")
+	// Only a recovery point may still keep a snapshot that rbd-mirror has removed.
+	kept := strings.Count(s.west.toolbox("rbd snap ls --all "+a.disk.Spec()), "trash")
+	require.LessOrEqual(s.T, kept, strings.Count(s.west.toolbox("rbd ls "+s.pool), a.disk.Image+"-point-"))
 }
 
 func (a *byCommands) moveAndReturn(s scene) {

@@ -94,7 +94,7 @@ func (m *mistake) asOf() rig.Edit {
 
 func (m *mistake) keepPoints(s scene) {
 	// The oldest point has to last until the disaster.
-	s.RunPages("points-annotate", rig.Edit{Pattern: "24x1h", Text: "60x1m"})
+	s.RunPages("points-annotate", rig.Edit{Pattern: "48x1h,14x1d", Text: "60x1m"})
 	inEast := createDatabase(s, "postgresql.yaml")
 	inEast.sql("CREATE TABLE orders AS SELECT id, md5(random()::text) AS note FROM generate_series(1, 5000) id")
 	inEast.run("db-0", "dd if=/dev/urandom of=/dev/raw-volume bs=1M count=6 conv=fsync")
