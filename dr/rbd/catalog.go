@@ -13,8 +13,9 @@ const (
 	// maxDescriptionAge limits how long a Catalog caches a description, because the status that rbd-mirror reports can
 	// change while the image stays the same.
 	maxDescriptionAge = 5 * time.Minute
-	// maxOpenImages is the number of images that a Catalog opens at the same time.
-	maxOpenImages = 8
+	// maxOpenImages is the number of images that a Catalog opens at the same time. Each one takes dozens of round
+	// trips, so a large pool in the other cluster needs many.
+	maxOpenImages = 32
 )
 
 // Catalog caches the descriptions of the mirrored images in a pool's default RADOS namespace. Opening an image takes
