@@ -44,7 +44,7 @@ func (r rehearser) snapshotAll(ctx context.Context, volumes []*rehearsedVolume) 
 	for i, v := range volumes {
 		snapshot := v.From.Image.Newest()
 		if err == nil && !r.DryRun {
-			snapshot = rbd.OwnSnapshot(taken.Snapshots[i], v.From.Image.Size, taken.Set)
+			snapshot = rbd.Snapshot{ID: taken.Snapshots[i], Timestamp: taken.Set.Format(time.ANSIC)}
 		}
 		v.snapshots = append(v.snapshots, snapshot)
 	}
