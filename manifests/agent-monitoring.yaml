@@ -1029,8 +1029,8 @@ spec:
     - alert: VolumeRecoveryPointsNotTaken
       annotations:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
-          }} isn't getting the recovery points that its namespace asks for. The PVC's
-          Events in this cluster say why.
+          }} isn't getting its recovery points. The PVC's Events in this cluster say
+          why.
         runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsnottaken
         summary: A PVC isn't getting its recovery points
       expr: |
@@ -1045,8 +1045,8 @@ spec:
     - alert: VolumeRecoveryPointsDeletedEarly
       annotations:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
-          }} has lost its newest recovery points, because its pool had less than its
-          reserve free. The PVC's Events in this cluster list them.
+          }} has lost some recovery points, because its pool was running out of space.
+          The PVC's Events in this cluster list them.
         runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumerecoverypointsdeletedearly
         summary: Recovery points were deleted for lack of space
       expr: |

@@ -1957,8 +1957,8 @@ spec:
             "place": "label"
           },
           "rook-clusterset.io/recovery-points": {
-            "allowed": "a number of up to 200 and an interval, such as 24x1h, or 0",
-            "pattern": "^(0|(1?[0-9]{1,2}|200)x[1-9][0-9]{0,3}[smhd])$",
+            "allowed": "a list such as 24x1h,7x1d with up to 200 points in all, or 0, or hold",
+            "pattern": "^( *(0|hold|(1?[0-9]{1,2}|200) *x *[1-9][0-9]{0,3}[smhd]([ ,]+(1?[0-9]{1,2}|200) *x *[1-9][0-9]{0,3}[smhd])*,?) *)$",
             "place": "annotation"
           },
           "rook-clusterset.io/rollback": {
