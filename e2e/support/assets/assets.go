@@ -58,6 +58,11 @@ func Guest(ctx context.Context, archives ...string) (string, error) {
 	return run(ctx, "guest.sh", archives...)
 }
 
+// GuestWithoutKubernetes is like Guest for a test that only needs the kernel, and saves compiling the node's programs.
+func GuestWithoutKubernetes(ctx context.Context) (string, error) {
+	return run(ctx, "guest.sh", "--without-kubernetes")
+}
+
 // BusyboxImage is the name under which a guest has Debian's busybox.
 const BusyboxImage = "busybox:stable"
 

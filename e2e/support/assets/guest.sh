@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # guest.sh [ARCHIVE...] prints a directory with what QEMU needs to run a node: vmlinuz, initramfs and disk. The disk has the modules of
 # Debian's Linux 6.12, busybox, the programs of a node, and the images of the archives. It needs root.
+#
+# With --without-kubernetes as the only argument, the disk lacks the programs that would have to be compiled, and has no images.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -42,7 +44,8 @@ install_busybox() {
 # install_programs copies what a node needs from this machine. The programs go to /usr/sbin, where they come before those of busybox.
 # That needs another shell, because the one of Debian's busybox prefers its own programs to those in the PATH.
 install_programs() {
-	local programs=("$nodes"/{containerd,containerd-shim-runc-v2,kubelet,kube-proxy}) plugins name
+	local programs=() plugins name
+	[ -z "$nodes" ] || programs=("$nodes"/{containerd,containerd-shim-runc-v2,kubelet,kube-proxy})
 	for name in sh runc conntrack ip modprobe mount umount losetup ip{,6}tables{,-save,-restore}; do
 		programs+=("$(PATH=$PATH:/usr/sbin:/sbin command -v "$name")")
 	done
@@ -84,11 +87,12 @@ make_disk() {
 	install "$here/guest/init" "$root/"
 	mv "$linux/lib/modules" "$root/lib/"
 	install_programs
-	unpack_images "$nodes/pause.tar" "$work/busybox.tar" "$@"
+	[ -z "$nodes" ] || unpack_images "$nodes/pause.tar" "$work/busybox.tar" "$@"
 	mkfs.ext4 -q -d "$root" "$building/disk" 12G >&2
 }
 
-nodes=$("$here/nodes.sh")
+nodes=
+if [ "${1:-}" = --without-kubernetes ]; then shift; else nodes=$("$here/nodes.sh"); fi
 archives=()
 for archive; do archives+=("$(realpath "$archive")"); done
 dir=$cache/guest-$(keyed "$nodes" guest.sh guest "${archives[@]}")

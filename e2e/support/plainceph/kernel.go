@@ -26,7 +26,7 @@ type Kernel struct {
 // StartKernel boots a guest in the site's network. dir is an empty directory for its files. The caller has to call
 // Stop, unless StartKernel fails.
 func (s *Site) StartKernel(ctx context.Context, dir string) (*Kernel, error) {
-	files, err := assets.Guest(ctx)
+	files, err := assets.GuestWithoutKubernetes(ctx)
 	if err != nil {
 		return nil, err
 	}
