@@ -303,9 +303,9 @@ e2e-groups: e2e-volumes-prepare ## Fail over a consistency group again and again
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
 	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/group -cuts $(CUTS)
 
-bench-groups: e2e-volumes-prepare ## Measure the pause and the forced failover of a consistency group with real Ceph (root)
-	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
-	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 1h -v -run '^$$' -bench '^BenchmarkGroup$$' -benchtime 1x ./e2e/bench/volumes
+bench-groups: e2e-volumes-prepare ## Measure how the pause of a set grows with the size of its group, with real Ceph (root, GROUP_SIZES)
+	ROOK_CLUSTERSET_CEPH=newest go test -C e2e/bench/volumes -count=1 -timeout 1h -v -run '^$$' \
+	  -bench '^BenchmarkGroup$$' -benchtime 1x $(if $(GROUP_SIZES),-group-sizes $(GROUP_SIZES))
 
 bench-link: e2e-volumes-prepare ## Measure the pause of writes on a full link, and the speed of transfers on a long one, with real Ceph (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES) vde-switch vde-wirefilter
@@ -430,19 +430,21 @@ bench: ## Measure the performance with 100, 300 and 1,000 OSDs, and check its li
 bench-short: ## Measure less (5 minutes)
 	@go run ./e2e/bench -short
 
-# A regular expression that selects among the cases of e2e/bench/README.md, such as 4GiB or forced-200.
+# A regular expression that selects among the cases of e2e/bench/README.md, such as 4GiB or sets-200.
 VOLUMES ?=
 # The number of planned failovers of one volume, with the plugin and by hand. With 0, it depends on the volume.
 RUNS ?= 0
 # With OUTPUT=1, each line of the plugin's output is shown with its time since the application stopped.
 OUTPUT ?=
+# Flags for the case sets-200, such as -set-volumes=10. e2e/bench/README.md lists them.
+SETS ?=
 
 .PHONY: bench-volumes
 bench-volumes: export PATH := $(PATH):/usr/sbin:/sbin
-bench-volumes: e2e-volumes-prepare build ## Measure planned and forced failovers with real Ceph, and check their limits (root)
+bench-volumes: e2e-volumes-prepare build ## Measure failovers and the cost of sets with real Ceph, and check their limits (root, VOLUMES)
 	@e2e/support/assets/program.sh etcd kube-apiserver >/dev/null
 	go test -C e2e/bench/volumes -count=1 -timeout 2h -v -run '^TestDowntime$$/($(VOLUMES))' \
-	  -program "$(CURDIR)/bin/rook-clusterset" -runs $(RUNS) $(if $(OUTPUT),-show-output)
+	  -program "$(CURDIR)/bin/rook-clusterset" -runs $(RUNS) $(if $(OUTPUT),-show-output) $(SETS)
 
 .PHONY: stress
 stress: ## Cause faults and attacks while Rook writes, and check for wrong addresses and failed calls (20 to 25 minutes)

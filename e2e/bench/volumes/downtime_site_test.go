@@ -12,7 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -81,6 +83,7 @@ func measureDisasters(t *testing.T, results *downtimeResults) {
 			results.CheckLimit("as-of-2GiB: growth of the pool, as a share of the volume's data",
 				float64(ours.growth)/(largeChunks*chunkSize), growthLimit, "")
 		})
+	t.Run("sets-200", func(t *testing.T) { measureSets(t, results) })
 	t.Run("restore-2GiB", func(t *testing.T) { newMeasuredSite(t).compareRestore(results) })
 	t.Run("planned-200", func(t *testing.T) {
 		measured, byHand := newMeasuredSite(t).moveSite()
@@ -133,10 +136,13 @@ func newMeasuredSite(t *testing.T) *measuredSite {
 	return &measuredSite{Sites: w, want: changeSet{}}
 }
 
+func (s *measuredSite) forEach(limit int, do func(name string)) { forEach(s.T, s.names, limit, do) }
+
 // forEach calls the function for a limited number of volumes at a time.
-func (s *measuredSite) forEach(limit int, do func(name string)) {
+func forEach(t testing.TB, names []string, limit int, do func(name string)) {
+	t.Helper()
 	slots := make(chan struct{}, limit)
-	drtest.Together(s.T, s.names, func(name string) {
+	drtest.Together(t, names, func(name string) {
 		slots <- struct{}{}
 		defer func() { <-slots }()
 		do(name)
@@ -161,18 +167,26 @@ func (s *measuredSite) keep(all changeSet) {
 	}
 }
 
-// protectSite protects 200 volumes of 16 MiB, each with 256 KiB of data in each of its objects.
+// protectSite protects 200 volumes that aren't in consistency groups.
 func (s *measuredSite) protectSite() {
+	s.protectNamespaces(siteNamespaces, volumesPerNamespace, metav1.ObjectMeta{
+		Annotations: map[string]string{v1alpha1.ConsistencyGroupAnnotation: "false"},
+	})
+}
+
+// protectNamespaces protects volumes of 16 MiB, each with 256 KiB of data in each of its objects. The namespaces get
+// the given labels and annotations in both sites.
+func (s *measuredSite) protectNamespaces(namespaces, volumesInEach int, meta metav1.ObjectMeta) {
 	s.East.Capacity = "16Mi"
 	claims := map[string]string{}
-	for n := range siteNamespaces {
-		namespace := fmt.Sprintf("team%02d", n)
+	for n := range namespaces {
+		meta.Name = namespaceOf(n)
 		for _, in := range []*drtest.Site{s.East, s.West} {
-			in.Add(&corev1.Namespace{Name: namespace})
+			in.Add(&corev1.Namespace{ObjectMeta: *meta.DeepCopy()})
 		}
-		for v := range volumesPerNamespace {
+		for v := range volumesInEach {
 			name := fmt.Sprintf("v%02d%d", n, v)
-			s.names, claims[name] = append(s.names, name), namespace+"/"+name
+			s.names, claims[name] = append(s.names, name), meta.Name+"/"+name
 		}
 	}
 	s.forEach(4, func(name string) { s.East.Provision(claims[name], name, "--size=16M", "--object-size=4M") })

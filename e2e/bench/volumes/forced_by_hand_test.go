@@ -27,6 +27,8 @@ type promotion struct {
 	Ranges   []patch `json:"ranges,omitempty"`
 	Source   string  `json:"source,omitempty"`
 	Snapshot uint64  `json:"snapshot,omitempty"`
+	// Clones keeps that snapshot in a clone during the promotion. The data is otherwise only kept in memory.
+	Clones bool `json:"clones,omitempty"`
 }
 
 // promoteByHand returns the time until each image was done, and checks the data. If the link is cut, rbd-mirror

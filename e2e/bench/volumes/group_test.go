@@ -3,6 +3,9 @@
 package volumes
 
 import (
+	"flag"
+	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,64 +15,85 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/measure"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
 
-// BenchmarkGroup compares a group with the same volumes without one, with Ceph's default timeouts and its real
-// schedule.
+var groupSizes = flag.String("group-sizes", "2,5,10,20,40,80", "the numbers of volumes that BenchmarkGroup measures")
+
+const (
+	setsOfEachSize, ordinaryRuns = 5, 3
+	// mgrConcurrency is how many scheduled snapshots the mgr takes at a time.
+	mgrConcurrency = 10
+)
+
+// BenchmarkGroup measures how a writer's pause grows with the size of its group, with Ceph's default timeouts.
 func BenchmarkGroup(b *testing.B) {
+	var sizes []int
+	for text := range strings.SplitSeq(*groupSizes, ",") {
+		size, err := strconv.Atoi(text)
+		require.NoError(b, err)
+		sizes = append(sizes, size)
+	}
 	w, _ := startWithDefaults(b)
-	c := w.WithCounter("1m")
-
-	stopSets := drtest.KeepRunning(func() {
-		if err := c.OfEast.TakeSets(b.Context(), time.Now()); err != nil {
-			b.Log(err)
-		}
-		time.Sleep(time.Second)
-	})
-	defer stopSets()
-	var ofSets, ofSchedule []float64
-	// Each minute has a set at second 40, and ends with the scheduled snapshots.
-	minute := time.Now().Add(25 * time.Second).Truncate(time.Minute).Add(time.Minute)
-	time.Sleep(time.Until(minute.Add(-25 * time.Second)))
-	for range 5 {
-		ofSets = append(ofSets, longestPauseUntil(c, minute.Add(-time.Second)))
-		ofSchedule = append(ofSchedule, longestPauseUntil(c, minute.Add(15*time.Second)))
-		c.Round()
-		minute = minute.Add(time.Minute)
+	var names []string
+	for i := range slices.Max(sizes) {
+		names = append(names, fmt.Sprint("v", i))
 	}
-	stopSets()
-	b.Logf("the longest pauses were %v s for sets, and %v s for scheduled snapshots", ofSets, ofSchedule)
-	b.ReportMetric(slices.Sorted(slices.Values(ofSets))[2]/slices.Sorted(slices.Values(ofSchedule))[2], "pause-ratio")
+	forEach(b, names, 4, func(name string) { w.East.Provision(name, name, drtest.LargeObjects...) })
+	w.Command().Must(drtest.ProtectEvery("1d"))
 
-	// Both disasters come at the same second of the minute, when no transfer is under way.
-	failOver := func() ([]int, time.Duration) {
-		time.Sleep(time.Until(time.Now().Add(8 * time.Second).Truncate(time.Minute).Add(52 * time.Second)))
-		c.Disaster()
-		return c.FailOverAndBack()
+	rows := [][]string{{"volumes", "longest pause of a set", "sum", "given up", "of ordinary snapshots", "sum"}}
+	for _, size := range sizes {
+		rows = append(rows, measureGroup(w, names[:size]))
+		fmt.Printf("%s  %s\n", time.Now().Format(time.TimeOnly), strings.Join(rows[len(rows)-1], " | "))
 	}
-	numbers, withSet := failOver()
-	require.True(b, drtest.IsInOrder(numbers), numbers)
-	c.West.AskForGroup("false")
-	_, without := failOver()
-	b.Logf("a forced failover took %s with the set, and %s without", withSet, without)
-	b.ReportMetric(withSet.Seconds()/without.Seconds(), "failover-ratio")
+	report := measure.Report{Name: "bench-groups", Out: os.Stdout}
+	report.Machine()
+	report.Table("Medians, with the range of the runs", rows...)
 	b.ReportMetric(0, "ns/op")
 }
 
-// longestPauseUntil returns the longest time in seconds for which a write has waited from now until the given time.
-func longestPauseUntil(c drtest.Counter, end time.Time) float64 {
-	return longestPauseDuring(c, func() { time.Sleep(time.Until(end)) })
-}
-
-// longestPauseDuring returns the seconds of the slowest write that has ended while the function ran.
-func longestPauseDuring(c drtest.Counter, do func()) float64 {
-	c.InKernel(": >/run/pauses")
-	do()
-	longest := 0
-	for line := range strings.FieldsSeq(c.InKernel("cat /run/pauses")) {
-		pause, err := strconv.Atoi(line)
-		require.NoError(c.T, err)
-		longest = max(longest, pause)
+// measureGroup returns the row of the results for a group of these volumes.
+func measureGroup(w *drtest.World, names []string) []string {
+	app := startWriter(w.East, names)
+	defer app.stop()
+	// repeat leaves out the attempts that have timed out, and makes up for as many of them as it needs runs.
+	repeat := func(runs int, take func() error) (longest, sums []time.Duration, givenUp int) {
+		for len(longest) < runs && givenUp < runs {
+			// The agent also waits until the last set has arrived.
+			for _, name := range names {
+				w.Await(name+" has arrived", func() bool { return !w.East.Image(name).IsAwaited })
+			}
+			var err error
+			pause, sum := app.pausesDuring(func() { err = take() })
+			if rbd.HasNumber(err, rbd.TimedOut) {
+				givenUp++
+				continue
+			}
+			require.NoError(w.T, err)
+			longest, sums = append(longest, pause), append(sums, sum)
+		}
+		return longest, sums, givenUp
 	}
-	return float64(longest) / 1000
+
+	var members []rbd.SetMember
+	for _, name := range names {
+		members = append(members, rbd.SetMember{Pool: plainceph.Pool, Image: drtest.ImageOf(name)})
+	}
+	ofSets, sumsOfSets, givenUp := repeat(setsOfEachSize, func() error {
+		_, err := rbd.TakeSet(w.T.Context(), w.East.Call, members)
+		return err
+	})
+	ofOrdinary, sumsOfOrdinary, _ := repeat(ordinaryRuns, func() error {
+		forEach(w.T, names, mgrConcurrency, func(name string) {
+			require.NoError(w.T, w.East.Pool().Mirror(w.T.Context(), "snapshot", drtest.ImageOf(name)))
+		})
+		return nil
+	})
+	return []string{
+		strconv.Itoa(len(names)), describeSamples(ofSets), describeSamples(sumsOfSets), strconv.Itoa(givenUp),
+		describeSamples(ofOrdinary), describeSamples(sumsOfOrdinary),
+	}
 }

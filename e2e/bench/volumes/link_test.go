@@ -5,6 +5,8 @@ package volumes
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -133,4 +135,17 @@ func BenchmarkTransferOnALongLink(b *testing.B) {
 			b.ReportMetric(0, "ns/op")
 		})
 	}
+}
+
+// longestPauseDuring returns the seconds of the slowest write that has ended while the function ran.
+func longestPauseDuring(c drtest.Counter, do func()) float64 {
+	c.InKernel(": >/run/pauses")
+	do()
+	longest := 0
+	for line := range strings.FieldsSeq(c.InKernel("cat /run/pauses")) {
+		pause, err := strconv.Atoi(line)
+		require.NoError(c.T, err)
+		longest = max(longest, pause)
+	}
+	return float64(longest) / 1000
 }

@@ -56,7 +56,7 @@ func (r *downtimeResults) addFailovers(c downtimeCase, runs []timedFailover, byH
 }
 
 func (r *downtimeResults) print() {
-	rows := [][]string{{"measurement", "plugin", "by hand", "ratio", fmt.Sprint("goal of ", goal), "limit"}}
+	rows := [][]string{{"measurement", "measured", "reference", "ratio", fmt.Sprint("goal of ", goal), "limit"}}
 	for _, c := range r.comparisons {
 		verdict, limit := "met", "none"
 		if c.ratio() > goal {
@@ -88,6 +88,9 @@ func (r *downtimeResults) print() {
 
 func describeSamples(samples []time.Duration) string {
 	percentile := func(p int) float64 { return measure.Percentile(samples, p).Seconds() }
+	if len(samples) == 0 {
+		return "none"
+	}
 	if len(samples) == 1 {
 		return fmt.Sprintf("%.2f s", percentile(50))
 	}

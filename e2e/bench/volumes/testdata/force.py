@@ -46,9 +46,15 @@ def read_ranges(pool: rados.Ioctx, promotion: "dict[str, Any]") -> "dict[int, by
 
 def promote(cluster: rados.Rados, pool: rados.Ioctx, promotion: "dict[str, Any]") -> None:
     # The promotion deletes the snapshots of an interrupted transfer.
-    saved = read_ranges(pool, promotion)
+    clone = "saved-" + promotion["image"] if promotion.get("clones") else None
+    if clone:
+        rbd.RBD().clone(pool, promotion["source"], promotion["snapshot"], pool, clone,
+                        features=rbd.RBD_FEATURE_LAYERING, clone_format=2)
+    saved = {} if clone else read_ranges(pool, promotion)
     with rbd.Image(pool, promotion["image"]) as image:
         image.mirror_image_promote(True)
+    if clone:
+        saved = read_ranges(pool, {"source": clone, "ranges": promotion["ranges"]})
     if saved:
         with rbd.Image(pool, promotion["image"]) as image:
             for offset, data in saved.items():
