@@ -20,6 +20,8 @@ type Group struct {
 	Names []string
 	// Primary and Standby are east's and west's agent, until a test swaps them.
 	Primary, Standby *Agent
+	// IsPrimaryStopped keeps Pass from running that agent.
+	IsPrimaryStopped bool
 	// Day counts the sets that have been due.
 	Day int64
 }
@@ -145,18 +147,19 @@ func (g *Group) Stall(isStalled bool, names ...string) {
 	})
 }
 
-// Pass lets the model's time pass with everything that runs by itself: the mgr's schedule, and the agents that aren't
-// nil. It calls each for every step of ten seconds.
+// Pass lets the model's time pass with everything that runs by itself: the mgr's schedule, and the agents. It calls
+// each, which can be nil, for every step of ten seconds.
 func (g *Group) Pass(d time.Duration, each func()) {
 	g.T.Helper()
 	for step, end := 0, time.Now().Add(d); time.Now().Before(end); step++ {
 		g.Model.TakeDueSnapshots()
-		for _, a := range []*Agent{g.Primary, g.Standby} {
-			if a != nil && step%3 == 0 {
-				a.RunRound()
-			}
+		if step%3 == 0 && !g.IsPrimaryStopped {
+			g.Primary.RunRound()
 		}
-		if g.Primary != nil {
+		if step%3 == 0 {
+			g.Standby.RunRound()
+		}
+		if !g.IsPrimaryStopped {
 			_ = g.Primary.TakeSets(g.T.Context(), time.Now())
 		}
 		time.Sleep(10 * time.Second)
@@ -177,5 +180,12 @@ func (s *Site) RequireInstant(want Instant, about string) {
 // WithDefaults makes the world treat groups as a user's clusters do, although it may have no Group.
 func (w *World) WithDefaults() *World {
 	w.hasGroups.Store(true)
+	return w
+}
+
+// WithoutGroup gives west the namespace shop, with the annotation that opts out of a group.
+func (w *World) WithoutGroup() *World {
+	w.West.Add(&corev1.Namespace{Name: "shop"})
+	w.West.AskForGroup("false")
 	return w
 }

@@ -299,7 +299,9 @@ func (s *ModelSite) Snapshot(i *ModelImage, kind, state string) *rbd.Snapshot {
 	taken.Namespace.Complete = true
 	i.Snapshots = append(i.Snapshots, taken)
 	i.IsUnlinked = false
-	i.Contents[taken.ID], i.labels[taken.ID] = slices.Clone(i.Head), i.SetLabel
+	if i.Contents[taken.ID] = slices.Clone(i.Head); i.SetLabel != "" {
+		i.labels[taken.ID] = i.SetLabel
+	}
 	return &i.Snapshots[len(i.Snapshots)-1]
 }
 

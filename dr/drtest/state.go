@@ -76,6 +76,9 @@ type storedImage struct {
 	ParentID string            `json:"parentID,omitempty"`
 	Parent   string            `json:"parent,omitempty"`
 	Metadata map[string]string `json:"metadata,omitempty"`
+	// SetLabel is the label of a set in the metadata, and Labels has those of the snapshots.
+	SetLabel string            `json:"setLabel,omitempty"`
+	Labels   map[uint64]string `json:"snapshotLabels,omitempty"`
 	// Saved is the metadata that the operation "save" writes.
 	Saved string `json:"saved,omitempty"`
 

@@ -114,8 +114,10 @@ func (state State) loadImage(t testing.TB, id string, stored storedImage) *Model
 		Head: state.objectsOf(stored.Head), Contents: map[uint64][]ModelObject{}, Metadata: map[string]string{},
 		isOpen: replay.IsOpen, NeedsResync: replay.NeedsResync, copied: replay.Copied, Began: replay.Began,
 		dataTime: replay.DataTime, reported: replay.Reported,
-		Report: rbd.Report{State: replay.State, Description: replay.Description, LastUpdate: replay.LastUpdate},
+		Report:   rbd.Report{State: replay.State, Description: replay.Description, LastUpdate: replay.LastUpdate},
+		SetLabel: stored.SetLabel, labels: map[uint64]string{},
 	}
+	maps.Copy(i.labels, stored.Labels)
 	maps.Copy(i.Metadata, stored.Metadata)
 	if stored.GlobalID != "" {
 		i.Mirroring.State, i.Mirroring.Mode = "enabled", "snapshot"

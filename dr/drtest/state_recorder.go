@@ -148,6 +148,7 @@ func (r *recorder) storeSite(s *Site, ceph *ModelSite) storedSite {
 func (r *recorder) storeImage(i *ModelImage) storedImage {
 	stored := storedImage{
 		Name: i.name, Created: i.Created, Size: i.Size, Features: i.Features, Metadata: i.Metadata,
+		SetLabel: i.SetLabel, Labels: maps.Clone(i.labels),
 		Head: r.spell(i.Head), Contents: map[uint64]string{}, UserSnapshots: map[uint64]string{},
 		GlobalID: i.Mirroring.GlobalID, IsPrimary: i.Mirroring.Primary,
 		Replay: storedReplay{

@@ -1,7 +1,6 @@
 package failover_test
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -42,7 +41,7 @@ func TestForceSaysWhatIsDoubtfulBeforeItAsks(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				c.prepare(w.WithProtected("a", "b", "billing/c"))
+				c.prepare(w.WithProtected("a", "b", "billing/c").WithoutGroup())
 				time.Sleep(time.Minute)
 				w.Disaster()
 				time.Sleep(time.Minute)
@@ -50,11 +49,7 @@ func TestForceSaysWhatIsDoubtfulBeforeItAsks(t *testing.T) {
 				run.Confirm = func(string) error { return drtest.ErrDeclined }
 				require.ErrorIs(t, drtest.ForceWest(run), drtest.ErrDeclined)
 				require.Contains(t, run.Output(), c.want)
-				// Two volumes in one namespace always get a warning.
-				require.Contains(t, run.Output(), "Warning: in namespace shop, ")
-				routine := regexp.MustCompile(`Warning: .* but not from the same instant`)
-				doubts := routine.ReplaceAllString(run.Output(), "")
-				require.Equal(t, c.want != "", strings.Contains(strings.ToLower(doubts), "warning"), run.Output())
+				require.Equal(t, c.want != "", strings.Contains(strings.ToLower(run.Output()), "warning"), run.Output())
 				for _, result := range run.Report.Results {
 					require.False(t, result.DataTime.Time.After(time.Now()), result.Claim)
 				}

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
-	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -145,7 +144,7 @@ func printed(format string, report run.Report) (stdout, stderr string, exitCode 
 
 func TestJSONOfAForcedFailover(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		w.WithVolumes("a", "b").East.Resize("a", "1Mi", "1Mi")
+		w.WithVolumes("a", "b").WithoutGroup().East.Resize("a", "1Mi", "1Mi")
 		w.East.Resize("b", "1Mi", "1Mi")
 		w.Command().Must(drtest.RunProtect)
 		taken := rbd.ParseTime(w.East.Image("a").Newest().Timestamp).Format(time.RFC3339)
@@ -158,10 +157,7 @@ func TestJSONOfAForcedFailover(t *testing.T) {
 
 		stdout, stderr, exitCode := printed("json", c.Report)
 		values := strings.NewReplacer("TIME", taken, "IMAGE_A", drtest.ImageOf("a"), "IMAGE_B", drtest.ImageOf("b"),
-			"PV_A", drtest.VolumeNamed("a").Name, "PV_B", drtest.VolumeNamed("b").Name,
-			"SPREAD", "Warning: in namespace shop, the volumes have data from about the same time, but not from "+
-				"the same instant. If one application uses several of them, their data may not fit together ("+
-				group.Page+").")
+			"PV_A", drtest.VolumeNamed("a").Name, "PV_B", drtest.VolumeNamed("b").Name)
 		require.JSONEq(t, values.Replace(`{
   "apiVersion": "status.rook-clusterset.io/v1", "kind": "VolumeResultList",
   "items": [{
@@ -175,7 +171,7 @@ func TestJSONOfAForcedFailover(t *testing.T) {
     "dataTime": {"time": "TIME"}, "message": "schedule a snapshot every 5m in west: input/output error",
     "notes": ["west has the data as of TIME", "the copy has never been verified", "primary in west"]
   }],
-  "notes": ["east can't be reached: list the volumes in east: no route to host", "SPREAD",
+  "notes": ["east can't be reached: list the volumes in east: no route to host",
     "Namespace shop is ready in west: its 2 volumes can be mounted."],
   "errors": ["there is no PVC or protected volume typo in namespace shop: check the name and -n"]
 }`), stdout)

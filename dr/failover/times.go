@@ -36,11 +36,14 @@ func showTimes(r *run.Runner, copies []*delivery) {
 	// The lost cluster's pods are unknown, so any volumes of one namespace can belong together.
 	namespaces := byNamespace(copies)
 	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
+		if isOneInstant(namespaces[namespace]) {
+			continue
+		}
 		if spread := describeTimeSpread(namespaces[namespace]); spread != "" {
 			r.Warn("in namespace %s, %s. If one application uses several of them, their data may not fit together "+
 				"(%s).", namespace, spread, group.Page)
-			warnOfReplicas(r, namespace, namespaces[namespace])
 		}
+		warnOfReplicas(r, namespace, namespaces[namespace])
 	}
 }
 
@@ -69,13 +72,13 @@ func byNamespace[T volume.Item](items []T) map[string][]T {
 	return found
 }
 
-// describeTimeSpread says how the data of a namespace's volumes differs in time. It returns "" if it is known to be
-// from one instant.
-func describeTimeSpread(copies []*delivery) string {
+func isOneInstant(copies []*delivery) bool {
 	isOfOtherSet := func(t *delivery) bool { return t.choice.Set.IsZero() || !t.choice.Set.Equal(copies[0].choice.Set) }
-	if len(copies) == 1 || !slices.ContainsFunc(copies, isOfOtherSet) {
-		return ""
-	}
+	return len(copies) == 1 || !slices.ContainsFunc(copies, isOfOtherSet)
+}
+
+// describeTimeSpread says which volumes of a namespace get older data than the others, or returns "" if none does.
+func describeTimeSpread(copies []*delivery) string {
 	// Ceph doesn't know the time of the snapshot that a volume falls back to.
 	knownTime := func(t *delivery) time.Time {
 		if t.choice.Recovery.IsOlder {
@@ -94,7 +97,7 @@ func describeTimeSpread(copies []*delivery) string {
 		}
 	}
 	if len(older) == 0 {
-		return "the volumes have data from about the same time, but not from the same instant"
+		return ""
 	}
 	if len(older) > maxNamed+1 {
 		older = append(older[:maxNamed], fmt.Sprintf("and %d more", len(older)-maxNamed))

@@ -135,11 +135,14 @@ func TestScheduleTakesOverFromAKilledAgentAndIsNeverTakenForASet(t *testing.T) {
 		w.West.AskForPoints("0")
 		w.Model.Edit(func() { w.Model.East.LeavesLabels = true })
 		g.Pass(11*time.Minute, nil)
-		last := w.East.Image("a").Newest()
-		g.Primary = nil
+		newestOfBoth := func() [2]rbd.Snapshot {
+			return [...]rbd.Snapshot{w.East.Image("a").Newest(), w.East.Image("b").Newest()}
+		}
+		last := newestOfBoth()
+		g.IsPrimaryStopped = true
 		g.Pass(40*time.Minute, func() {
 			require.LessOrEqual(t, ageOfSnapshot(w, "a"), 15*time.Minute+10*time.Second)
-			require.Equal(t, w.East.Image("a").Newest() != last, newestSet(g).IsZero())
+			require.Equal(t, newestOfBoth() != last, newestSet(g).IsZero())
 		})
 		require.NotEmpty(t, w.West.Image("a").SetLabel)
 		require.Equal(t, status.Problem, g.OfWest.Status("a").State)
@@ -147,7 +150,7 @@ func TestScheduleTakesOverFromAKilledAgentAndIsNeverTakenForASet(t *testing.T) {
 
 		w.Command().Must(drtest.RunProtect)
 		requireOrdinarySchedule(w, "a", "5m")
-		g.Primary = w.NewAgent(w.East, w.West)
+		g.Primary, g.IsPrimaryStopped = w.NewAgent(w.East, w.West), false
 		g.Pass(6*time.Minute, nil)
 		require.NotZero(t, newestSet(g))
 		require.Equal(t, "15m", scheduleOf(w, "a").Interval().String())
@@ -194,7 +197,7 @@ func TestToolThatKeepsTakingSnapshotsDoesNotKeepPausingTheApplication(t *testing
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		g := w.WithGroup("a", "b")
 		w.Command().Must(drtest.ProtectEvery("1d"))
-		g.Pass(time.Hour, func() { w.East.RBD("mirror image snapshot pool/%s", drtest.ImageOf("a")) })
+		g.Pass(time.Hour, func() { g.MirrorAll("a") })
 		sets := volume.Filter(g.OfEast.VolumeWrites(), func(write string) bool { return write == "east: take_set" })
 		require.InDelta(t, 10, len(sets), 5)
 	})
@@ -293,8 +296,8 @@ func TestRecoveryPointsOfAGroupAreSetsUntilEastStopsTakingThem(t *testing.T) {
 			}
 		}
 
-		g.Primary = nil
-		g.Pass(2*time.Hour, write)
+		g.IsPrimaryStopped = true
+		g.Pass(150*time.Minute, write)
 		isMarked := func(p records.Point) bool { return strings.Contains(p.String(), "not from a set") }
 		require.Len(t, volume.Filter(w.West.PointsOf("a"), isMarked), 2)
 		_ = w.Command().RequireDoubt(drtest.ForceWestAsOf(time.Now()), volume.NoSetDoubt, "a", "b")
