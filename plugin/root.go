@@ -35,7 +35,7 @@ func Main(ctx context.Context, root *cobra.Command, args []string, in io.Reader,
 		if code == output.ExitInProgress {
 			label = "not finished: "
 		}
-		if !errors.Is(err, output.ErrStillInProgress) {
+		if !errors.Is(err, output.ErrStillInProgress) && !errors.Is(err, output.ErrShownUnhealthy) {
 			output.PrintError(errOut, label, err)
 		}
 		return code

@@ -412,14 +412,14 @@ func (w *World) AwaitProtected(name string) status.Status {
 	return s
 }
 
-// Discarded returns what volume status says about the trash, for programs and for people.
+// Discarded returns what volume status --verbose says about the trash, for programs and for people.
 func (c *Command) Discarded() ([]status.Discarded, string) {
 	c.T.Helper()
 	report, err := status.Read(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), 0)
 	require.NoError(c.T, err)
 	var printed bytes.Buffer
 	// The error only concerns the state of the volumes.
-	_ = plugin.PrintStatus(&printed, &output.Flags{}, c.Namespace, report)
+	_ = plugin.PrintStatus(&printed, &output.Flags{Verbose: true}, c.Namespace, report)
 	return report.Discarded, string(bytes.Join(bytes.Fields(printed.Bytes()), []byte(" ")))
 }
 

@@ -46,7 +46,7 @@ func TestStatusShowsThePoints(t *testing.T) {
 					require.Empty(t, report.OrphanedPoints)
 				}
 				var printed bytes.Buffer
-				_ = plugin.PrintStatus(&printed, &output.Flags{}, "shop", report)
+				_ = plugin.PrintStatus(&printed, &output.Flags{Verbose: true}, "shop", report)
 				require.Contains(t, strings.Join(strings.Fields(printed.String()), " "),
 					"west has 3 recovery points, from "+want.List[0].String()+" to "+want.List[2].String())
 			})

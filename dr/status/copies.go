@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -54,17 +55,22 @@ func checkCopies(v *verdict) {
 			if outage := d.Here.MirrorState.DescribeOutage(d.Here.Cluster.Name); outage != "" {
 				v.addProblem("%s", outage)
 			}
-		default:
+		case d.Here.MirrorState.DescribeOutage(d.Here.Cluster.Name) != "":
+			// The loss of the other cluster doesn't explain a daemon that isn't running.
 			v.checkMirroring(d)
+		default:
+			v.aboutTransfers(func() { v.checkMirroring(d) })
 		}
 	}
 	if v.Copy == nil || !isAgeCurrent {
 		return
 	}
-	isTooOld := v.checkAge(expected)
-	if isTooOld && len(copies) == 1 && !v.isDeleted && copies[0].There.WayErr == nil {
-		v.add(explainAge(copies[0], applied, expected, v.now))
-	}
+	v.aboutTransfers(func() {
+		isTooOld := v.checkAge(expected)
+		if isTooOld && len(copies) == 1 && !v.isDeleted && copies[0].There.WayErr == nil {
+			v.addAs(explainAge(copies[0], applied, expected, v.now))
+		}
+	})
 }
 
 // intervalsOf returns the time between two snapshots that applies to the primary image, or zero if that is unknown, and
@@ -165,14 +171,15 @@ func (v *verdict) checkAge(every rbd.Interval) (isTooOld bool) {
 	v.AgeSeconds = new(int64(age.Seconds()))
 	switch {
 	case v.MaxAge > 0 && age > v.MaxAge:
-		v.addProblem("the copy has the data as of %s, which is older than --max-age (%s)", v.Copy, v.MaxAge)
+		v.addAs(oldCopy,
+			obstacle.Refuse("the copy has the data as of %s, which is older than --max-age (%s)", v.Copy, v.MaxAge))
 		return true
 	case v.MaxAge == 0 && age > staleIntervals*every.Duration():
-		v.addProblem("the copy is %s old, although a new one should arrive every %s",
-			duration.HumanDuration(age), every)
+		v.addAs(oldCopy, obstacle.Refuse("the copy is %s old, although a new one should arrive every %s",
+			duration.HumanDuration(age), every))
 		return true
 	case v.Copy.IsUpperBound && v.Agent == nil:
-		v.add(fmt.Errorf("the age of the copy is unknown, because its data is dated %s", v.Copy))
+		v.addAs(unknownAge, fmt.Errorf("the age of the copy is unknown, because its data is dated %s", v.Copy))
 	}
 	return false
 }

@@ -46,7 +46,7 @@ type Work struct {
 // The volumeChecks only need what both agents can read, which is the pools of both clusters.
 var volumeChecks = []func(*verdict){
 	checkNotDeleted, checkReads, checkImages, checkAgreement, checkSites, checkCopies, checkVerification, checkRelease,
-	checkGroup, checkAgents, checkRemapVerified, checkCanKeepPoints,
+	checkGroup, checkAgents, checkRemapVerified, checkCanKeepPoints, noteTakeover,
 }
 
 // The siteChecks need the API server of a cluster, and checkSites applies them to each one that has been read. An agent
@@ -162,6 +162,7 @@ func (s *Status) add(err error) bool {
 	if err != nil && !slices.Contains(*list, err.Error()) {
 		*list = append(*list, err.Error())
 		s.Commands = append(s.Commands, advice.CommandsOf(err)...)
+		s.mark(err.Error(), func(t *traits) { t.unreadable = unreadableCluster(err) })
 	}
 	return err == nil
 }

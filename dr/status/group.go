@@ -51,7 +51,7 @@ func checkGroup(v *verdict) {
 	v.Group = &Group{}
 	for _, d := range v.seen.Directions() {
 		if d.Here.HasCopy() && d.Here.IsRead && (d.There.Image.IsPrimary() || !d.There.IsRead) {
-			checkSets(v, d.There, d.Here)
+			v.aboutTransfers(func() { checkSets(v, d.There, d.Here) })
 		}
 	}
 }

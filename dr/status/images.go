@@ -68,11 +68,11 @@ func checkAgreement(v *verdict) {
 	// In a split-brain, a pod whose writes are going to be discarded is the most urgent part.
 	for _, d := range v.seen.Directions() {
 		if pod := d.Here.OutdatedPod; pod != "" {
-			v.add(d.Incoming().Reversed().OutdatedPodError(pod))
+			v.addAs(outdatedPod, d.Incoming().Reversed().OutdatedPodError(pod))
 		}
 	}
 	for _, err := range volume.SplitErrors(p.CheckAgreement()) {
-		v.add(err)
+		v.aboutTransfers(func() { v.add(err) })
 	}
 }
 

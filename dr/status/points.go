@@ -153,8 +153,10 @@ func checkPoints(v *verdict, d observe.Direction) {
 			s.Cluster.Name, v1alpha1.RecoveryPointsAnnotation, v.seen.Key.Namespace)
 	case policy.Mode == points.None || agent.IsSilent || agent.Record.CannotKeepPoints:
 	case agent.Record.PointsProblem != "":
-		v.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
-			records.QuoteAgent(agent.Record.PointsProblem))
+		v.aboutTransfers(func() {
+			v.addWarning(`the volume agent in %s reports: "%s"`, s.Cluster.Name,
+				records.QuoteAgent(agent.Record.PointsProblem))
+		})
 	}
 }
 

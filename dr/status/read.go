@@ -8,6 +8,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -16,6 +17,9 @@ import (
 
 // Report is the result of volume status.
 type Report struct {
+	// Sites are the two clusters, and Selection is what the user has asked for.
+	Sites     [2]Site
+	Selection pvc.Selection
 	// Volumes are sorted by namespace and name.
 	Volumes []Status
 	// Rehearsals are those that take their data from, or run in, the selected namespace.
@@ -32,6 +36,9 @@ type Report struct {
 	Unknown []string
 	// Notes concern a whole cluster, and don't change the state of any volume.
 	Notes []string
+
+	// unreadable has the cluster whose failed request has led to an entry of Unknown.
+	unreadable map[string]string
 }
 
 // Read returns the state of the selected volumes, and doesn't change anything. Unless the user has named a PVC, Read
@@ -40,7 +47,8 @@ type Report struct {
 // A copy is a problem if it is older than maxAge or, if that is zero, than three intervals. Read only fails if neither
 // cluster answers, or if it finds no volume.
 func Read(ctx context.Context, o run.Options, a, b volume.Cluster, maxAge time.Duration) (Report, error) {
-	var report Report
+	report := Report{Selection: o.Selection, unreadable: map[string]string{}}
+	report.Sites[0].LacksAccess, report.Sites[1].LacksAccess = a.Err != nil, b.Err != nil
 	// The notes are printed with the result.
 	o.Print = func(string) {}
 	result := o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
@@ -63,7 +71,8 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 	for _, v := range found {
 		switch {
 		case v.Protection == volume.Undecided && v.Key.Namespace == "":
-			report.Unknown = append(report.Unknown, volume.FailureOf(v, v.Reason).Error())
+			text := volume.FailureOf(v, v.Reason).Error()
+			report.Unknown, report.unreadable[text] = append(report.Unknown, text), unreadableCluster(v.Reason)
 		case o.IsNamed || v.LacksCopy() || v.Protection == volume.Protected || v.Protection == volume.Undecided:
 			shown = append(shown, v)
 		}
@@ -73,7 +82,8 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 		report.Volumes = append(report.Volumes, Decide(seen, o, time.Now()))
 	}
 	addDisasters(ctx, report.Volumes, observations)
-	for _, cluster := range []*volume.Inventory{first, second} {
+	for i, cluster := range []*volume.Inventory{first, second} {
+		report.Sites[i].read(ctx, cluster, observations)
 		switch err := observe.CheckNamespaces(ctx, cluster); {
 		case err == nil || o.IsNamed:
 		case volume.IsDenied(err):

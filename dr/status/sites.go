@@ -60,6 +60,9 @@ func (v *verdict) addSite(site *verdict, s *observe.Site) {
 	for _, unknown := range site.Unknown {
 		v.add(errors.New(unknown))
 	}
+	for message, found := range site.traits {
+		v.mark(message, func(t *traits) { *t = found })
+	}
 }
 
 // checkPeerAgent passes on what the agent of the other cluster reports about that cluster. A volume is only protected
@@ -109,14 +112,13 @@ func checkObjects(v *verdict, d observe.Direction) {
 		v.addProblem(`%s has no PersistentVolume for it, and the volume agent there reports: "%s"`, cluster,
 			records.QuoteAgent(s.Agent.Record.Problem))
 	case !s.HasPV():
-		v.addProblem("%s has no PersistentVolume for it: run volume protect", cluster)
+		v.addRepairable("%s has no PersistentVolume for it", cluster)
 	case s.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:
-		v.addProblem("deleting the PVC in %s can delete both images: run volume protect", cluster)
+		v.addRepairable("deleting the PVC in %s can delete both images", cluster)
 	case s.Claim.Status.Phase == corev1.ClaimLost:
-		v.addProblem("the PVC in %s has lost its PersistentVolume: run volume protect", cluster)
+		v.addRepairable("the PVC in %s has lost its PersistentVolume", cluster)
 	case s.IsMarkedReleased() && !s.Image.IsPrimary():
-		v.addProblem("%s still considers it released, so a forced failover would leave it behind: run "+
-			"volume protect", cluster)
+		v.addRepairable("%s still considers it released, so a forced failover would leave it behind", cluster)
 	case !v.add(s.CheckClaimName()) || !v.add(s.CheckBindable()) || s.HasClaim():
 	case s.Image.IsPrimary() && !d.There.Image.IsPrimary():
 		v.addProblem("it is primary in %s, but has no PVC there: run the failover again", cluster)
@@ -151,10 +153,10 @@ func checkPrimary(v *verdict, d observe.Direction) {
 	applied, promised := cmp.Or(s.Schedule.SetsEvery, s.Schedule.Interval()), s.PromisedInterval()
 	switch {
 	case applied == 0:
-		v.addProblem("no schedule in %s takes snapshots of it: run volume protect", s.Cluster.Name)
+		v.addRepairable("no schedule in %s takes snapshots of it", s.Cluster.Name)
 	case promised != 0 && applied > promised:
-		v.addProblem("%s takes a snapshot every %s, but it was protected with an interval of %s: run volume "+
-			"protect", s.Cluster.Name, applied, promised)
+		v.addRepairable("%s takes a snapshot every %s, but it was protected with an interval of %s",
+			s.Cluster.Name, applied, promised)
 	}
 	v.add(pvc.CheckNotHook(s.Claim))
 

@@ -1,6 +1,6 @@
 // Package status decides whether a volume is protected. Decide applies one list of pure checks to what package observe
-// has read, for volume status and for the volume agent. Read puts the report of the command together, and the plugin
-// prints it. Nothing in this package changes anything.
+// has read, for volume status and for the volume agent. Read puts the report of the command together, Summarize chooses
+// what people see of it, and the plugin prints that. Nothing in this package changes anything.
 package status
 
 import (
@@ -83,6 +83,10 @@ type Status struct {
 	NotChecked []volume.Unchecked `json:"notChecked,omitempty"`
 	// Own is only set for the volume agent.
 	Own OwnCluster `json:"-"`
+
+	// traits are those of the messages, by their words.
+	traits   map[string]traits
+	takeover *takeover
 }
 
 // OwnCluster is the part of a Status that only the agent of one cluster can find out, and tells the other agent.

@@ -11,12 +11,19 @@ import (
 func checkAgents(v *verdict) {
 	for _, d := range v.seen.Directions() {
 		s := d.Here
-		if !s.IsRead || v.Released != nil || !v.add(s.CheckAgent()) {
+		if !s.IsRead || v.Released != nil {
+			continue
+		}
+		if hasReturned := d.There.IsRead && d.Incoming().Reversed().IsOutdated(); hasReturned {
+			// The agent has been down with its cluster, and there is no copy to verify before the resync.
+			v.aboutTransfers(func() { v.add(s.CheckAgent()) })
+		}
+		if !v.add(s.CheckAgent()) {
 			continue
 		}
 		// The agent itself reports that it can't read the other cluster, and so does the command if it can't either.
 		if v.Agent == nil && d.There.IsRead {
-			v.add(risk.CheckAgentReads(s, d.There.Cluster.Name))
+			v.aboutTransfers(func() { v.add(risk.CheckAgentReads(s, d.There.Cluster.Name)) })
 		}
 	}
 }

@@ -42,6 +42,10 @@ func (e inProgressError) Commands() []advice.Command { return advice.CommandsOf(
 // shown the progress.
 var ErrStillInProgress = InProgress(errors.New("still in progress"))
 
+// ErrShownUnhealthy gives a command the exit code ExitUnhealthy without a message, because its output has already
+// explained the problem, and has to end with the next step.
+var ErrShownUnhealthy = Unhealthy(errors.New("the output has explained the problem"))
+
 // ExitCode returns the exit code of a command that has failed with the error.
 func ExitCode(err error) int {
 	if _, found := errors.AsType[inProgressError](err); found {

@@ -30,6 +30,8 @@ var (
 type Flags struct {
 	Format    string
 	NoHeaders bool
+	// Verbose is for a command that adds a flag of this name.
+	Verbose bool
 }
 
 // AddFlags adds the flags. A command without a default format prints text for people, which can have a table.

@@ -4,15 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
-	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
@@ -29,12 +26,16 @@ func statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
 		Short: "Show which cluster each volume is primary in, and how old its copy is",
-		Long: "Show the mirroring state of PVCs. AGE is the age of the newest complete copy, so it tells you how " +
+		Long: "Show the mirroring state of PVCs. The output begins with the state of the two clusters, names each " +
+			"cause once, and ends with the command to run next, such as the failover when a cluster is down.\n" +
+			"AGE is the age of the newest complete copy, so it tells you how " +
 			"much data a disaster would lose right now (the actual RPO). VERIFIED says when the copy was last " +
 			"compared with its original, and how far the volume agent is with the next comparison. The command also " +
 			"works while one cluster is down or missing from the kubeconfig.\n" +
-			"For a volume with recovery points, it shows the oldest and the newest one, and -o json lists them all. " +
-			"For a consistency group, it shows the age of the newest set, which is the RPO of that group.\n" +
+			"A long table only has the volumes that need attention, unless you add -o wide or --verbose. --verbose " +
+			"also shows the oldest and the newest recovery point of each volume, the age of each consistency " +
+			"group's newest set, the space in the pools and their trash, and what the other cluster's key can " +
+			"write. -o json has everything.\n" +
 			"It also lists each PVC that has no copy, on any storage, unless the PVC or its namespace has the label " +
 			v1alpha1.ProtectLabel + "=false. With -A, it sums those PVCs up by namespace. A volume is released if " +
 			"its PVC has been deleted in the cluster where it is primary.\n" +
@@ -48,10 +49,12 @@ func statusCommand() *cobra.Command {
 	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report copies that are older than this (default: three snapshot "+
 		"intervals)")
 	outputFlags := output.AddFlags(cmd, "")
+	cmd.Flags().BoolVar(&outputFlags.Verbose, "verbose", false,
+		"show all volumes and messages, and the details that don't need attention")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		hasOneContext := len(args) == 1
 		if hasOneContext {
-			args = append(args, "the other cluster")
+			args = append(args, status.UnnamedCluster)
 		}
 		hasNoSelection := len(args) == 2 && o.selector == ""
 		o.all = o.all || hasNoSelection
@@ -96,8 +99,15 @@ type statusList struct {
 func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, report status.Report) error {
 	volumes := report.Volumes
 	table := output.NewTable(7, "PVC", "Primary", "Copy", "Age", "Interval", "State", "Verified", "PV", "Image")
-	failed := 0
-	for _, v := range volumes {
+	hasText := outputFlags.ForPeople() && !outputFlags.NoHeaders
+	var summary status.Summary
+	if hasText {
+		summary = report.Summarize(status.View{
+			Namespace: namespace, IsVerbose: outputFlags.Verbose, HasAllRows: outputFlags.Format == output.Wide,
+		}, time.Now())
+		printVerdict(w, summary)
+	}
+	for i, v := range volumes {
 		age := ""
 		if v.AgeSeconds != nil {
 			age = duration.HumanDuration(time.Duration(*v.AgeSeconds) * time.Second)
@@ -115,10 +125,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		if v.Verifying != nil {
 			verified += fmt.Sprintf(" (next: %d%%)", v.Verifying.Percent())
 		}
-		if !slices.Contains([]status.State{status.Protected, status.Released, status.NewClone}, v.State) {
-			failed++
-		}
-		if v.IsOnlyCounted && namespace == "" {
+		if v.IsOnlyCounted && namespace == "" || summary.LeftOut.Has(i) {
 			continue
 		}
 		table.Rows = append(table.Rows, output.NewRow("v1 PersistentVolumeClaim", v.Namespace, v.Claim,
@@ -130,14 +137,13 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
 		Rooms: report.Rooms, Exposures: report.Exposures, Uncopied: status.SumUpUncopied(volumes),
 	}
-	more, err := outputFlags.Print(w, list, table, namespace == "")
-	if err != nil {
+	if _, err := outputFlags.Print(w, list, table, namespace == ""); err != nil {
 		return err
 	}
-	if more {
-		printDetails(w, namespace, report)
-	}
-	switch {
+	printDetails(w, summary)
+	switch failed := report.CountFailed(); {
+	case hasText && (failed > 0 || len(report.Unknown) > 0):
+		return output.ErrShownUnhealthy
 	case failed > 0 && len(volumes) == 1:
 		return output.Unhealthy(errors.New("the volume may not be protected"))
 	case failed > 0:
@@ -148,76 +154,21 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 	return nil
 }
 
-// printDetails prints the lines below the table.
-func printDetails(w io.Writer, namespace string, report status.Report) {
-	var warnings []advice.Warning
-	claimOf := func(v status.Status) string { return v.Namespace + "/" + v.Claim }
-	byClaim := volume.GroupBy(report.Volumes, claimOf)
-	for _, v := range report.Volumes {
-		if v.IsOnlyCounted && namespace == "" {
-			continue
-		}
-		name := labelOf(v, byClaim[claimOf(v)], namespace)
-		for _, text := range slices.Concat(v.Problems, v.Unknown) {
-			output.PrintAdvice(w, name+": ", advice.Text{Words: text, Commands: v.Commands})
-		}
-		for _, kept := range v.RecoveryPoints {
-			output.PrintText(w, name+": ", kept.String())
-		}
-		for _, text := range v.Warnings {
-			warnings = append(warnings, advice.Warning{Subject: name, Text: text, IsUnlabelled: true})
-		}
-		for _, unchecked := range v.NotChecked {
-			warnings = append(warnings, advice.Warning{Subject: name, Text: unchecked.String(), IsUnlabelled: true})
-		}
+// printVerdict prints the lines above the table.
+func printVerdict(w io.Writer, summary status.Summary) {
+	for _, text := range summary.Verdict {
+		output.PrintText(w, "", text)
 	}
-	output.Warn(w, warnings...)
-	notes := slices.Concat(report.Unknown, report.Notes, status.DescribeDiscarded(report.Discarded))
-	described := sets.New[string]()
-	for _, v := range report.Volumes {
-		if v.Group != nil && !described.Has(v.Namespace) {
-			described.Insert(v.Namespace)
-			notes = append(notes, v.Group.Describe(v.Namespace))
-		}
-		if note := v.Disaster.Describe(v.Namespace); note != "" && !described.Has(note) {
-			described.Insert(note)
-			notes = append(notes, note)
-		}
-	}
-	for _, orphaned := range report.OrphanedPoints {
-		notes = append(notes, orphaned.DescribeOrphaned())
-	}
-	for _, room := range report.Rooms {
-		notes = append(notes, room.String())
-	}
-	for _, exposure := range report.Exposures {
-		notes = append(notes, exposure.String())
-	}
-	for _, rehearsal := range report.Rehearsals {
-		notes = append(notes, rehearsal.Describe(time.Now()))
-	}
-	if sums := status.SumUpUncopied(report.Volumes); len(sums) > 0 && namespace == "" {
-		for _, sum := range sums {
-			notes = append(notes, sum.String())
-		}
-		notes = append(notes, status.UncopiedAdvice)
-	}
-	for _, note := range notes {
-		output.PrintText(w, "", note)
-	}
+	fmt.Fprintln(w)
 }
 
-// labelOf returns the name of a volume in messages. It includes the PersistentVolume if another volume is among those
-// that have had the same PVC.
-func labelOf(v status.Status, ofSameClaim []status.Status, namespace string) string {
-	label := v.Claim
-	if namespace == "" {
-		label = v.Namespace + "/" + label
+// printDetails prints the lines below the table.
+func printDetails(w io.Writer, summary status.Summary) {
+	for _, text := range summary.Details {
+		output.PrintAdvice(w, "", text)
 	}
-	hasNamesake := slices.ContainsFunc(ofSameClaim,
-		func(other status.Status) bool { return other.PersistentVolume != v.PersistentVolume })
-	if hasNamesake && v.PersistentVolume != "" {
-		return volume.LabelWithVolume(label, v.PersistentVolume)
+	if !summary.Next.IsZero() {
+		fmt.Fprintln(w)
+		output.PrintAdvice(w, "", summary.Next)
 	}
-	return label
 }

@@ -23,7 +23,7 @@ const status = "kubectl rook-clusterset volume status east west"
 
 func keepSets(s scene) {
 	createDatabase(s, "postgresql-with-log.yaml")
-	s.Eventually(status + " | grep 'has an RPO of'")
+	s.Eventually(status + " --verbose | grep 'has an RPO of'")
 	awaitNewSet(s)
 	s.Eventually(status)
 	s.T.Notef("%s", s.RunPages("group-status"))
