@@ -226,8 +226,12 @@ func testRunbooks(t *testing.T, prefix, heading string) {
 			require.Contains(t, section, "`"+cause+"`", "the runbook of %s doesn't explain a cause", name)
 		}
 		annotations := alert["annotations"].(map[string]any)
-		require.Equal(t,
-			"https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/"+runbookPage+"#"+strings.ToLower(name),
+		runbook := runbookPage + "#" + strings.ToLower(name)
+		if name == "VolumePeerUnreachable" {
+			// Whoever is on call shouldn't have to follow a second link in a disaster.
+			runbook = "use/disaster.md"
+		}
+		require.Equal(t, "https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/"+runbook,
 			annotations["runbook_url"])
 		require.NotEmpty(t, annotations["summary"], name)
 		require.NotEmpty(t, annotations["description"], name)

@@ -177,7 +177,7 @@ tests:
           - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
             exp_annotations: *VolumeCopyTooOld
 
-  - name: the peer is gone for more than a day, and then returns
+  - name: no snapshot arrives for more than a day, and then one does
     interval: 1m
     input_series:
       - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
@@ -428,3 +428,85 @@ tests:
                 writes. Stop the application here.
               runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumeoutdatedinuse
       - {alertname: VolumeOutdatedInUse, eval_time: 10m, exp_alerts: []}
+
+  - name: an outage is one alert, and what is still wrong afterwards has its own
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_agent_peer_up{pod="a"}', values: 1x9 0x49 1x30}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",role="standby",state="protected"}', values: 1x9 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",role="standby",state="problem"}', values: _x10 1x80}
+      - {series: 'rook_clusterset_volume_copy_age_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 60x9 120+60x80}
+      - {series: 'rook_clusterset_volume_snapshot_interval_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 60x90}
+      - {series: 'rook_clusterset_volume_recovery_points_failing{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: 0x9 1x80}
+      - {series: 'rook_clusterset_volume_verification_due_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a"}', values: -85800x90}
+    alert_rule_test:
+      - {alertname: VolumePeerUnreachable, eval_time: 11m, exp_alerts: []}
+      - alertname: VolumePeerUnreachable
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: &VolumePeerUnreachable
+              summary: The other site is unreachable
+              description: >-
+                The volume agent can't reach Ceph in the other cluster, so that site or the link to it may be down. Run
+                `kubectl rook-clusterset volume status OTHER_CONTEXT THIS_CONTEXT -A` with the kubectl contexts of your two clusters. It
+                doesn't change anything, works while a cluster is down, shows how old the copies are, and prints the failover command if you
+                need one.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/disaster.md
+      - {alertname: VolumePeerUnreachable, eval_time: 60m, exp_alerts: []}
+      - alertname: VolumeCopyTooOld
+        eval_time: 66m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeCopyTooOld
+    promql_expr_test:
+      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 59m
+        exp_samples: [{labels: '{alertname="VolumePeerUnreachable"}', value: 1}]
+
+  - name: neither an outage nor a restart of the agent during it resolves an alert
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x39 stale}
+      - {series: 'rook_clusterset_agent_peer_up{pod="a"}', values: 1x19 0x19 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",role="standby",state="problem"}', values: 1x39 stale}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="logs",persistentvolume="pv-2",pod="a",role="standby",state="unknown"}', values: _x20 1x19 stale}
+    alert_rule_test:
+      - alertname: VolumePeerUnreachable
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: *VolumePeerUnreachable
+      - alertname: VolumeNotProtected
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+
+  - name: a link that often fails for a moment doesn't hold back an alert
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_agent_peer_up{pod="a"}', values: 1x3 0 1x3 0 1x3 0 1x3 0}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",role="standby",state="problem"}', values: 1x20}
+    alert_rule_test:
+      - alertname: VolumeNotProtected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected
+
+  - name: an agent that has never been connected misses no peer
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x2000}
+      - {series: 'rook_clusterset_agent_peer_up{pod="a"}', values: 0x30}
+      - {series: 'rook_clusterset_volume_state{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-1",pod="a",role="none",state="unprotected"}', values: 1x30}
+    alert_rule_test:
+      - {alertname: VolumePeerUnreachable, eval_time: 15m, exp_alerts: []}
+      - alertname: VolumeNotProtected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, persistentvolumeclaim: data}
+            exp_annotations: *VolumeNotProtected

@@ -154,12 +154,13 @@ func (*labelled) awaitAlerts(s scene) {
 	inWest := prometheus.OfAgent(s.Terminal, "west")
 	s.east.write("db-0", "/data/lost")
 	restartMirror(s)
-	tooOld := prometheus.Firing("VolumeCopyTooOld", s.namespace, "data-db-0")
-	inWest.WaitFor(prometheus.Firing("VolumeVerificationOverdue", s.namespace, "data-db-0"))
-	inWest.WaitFor(tooOld)
+	const unreachable = `ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}`
+	inWest.WaitFor(unreachable)
+	inWest.WaitFor(fmt.Sprintf(`rook_clusterset_volume_verification_due_timestamp_seconds{namespace=%q} < time()`,
+		s.namespace))
 	sites.KillAgent(s.Terminal, "west")
 	inWest.WaitFor(fmt.Sprint("rook_clusterset_agent_last_round_timestamp_seconds > ", time.Now().Unix()+20))
-	inWest.WaitFor("min_over_time(" + tooOld + "[10s]) and on (persistentvolumeclaim) " + copyAge(s) + " > 180")
+	inWest.WaitFor("min_over_time(" + unreachable + "[10s]) and on () " + copyAge(s) + " > 180")
 }
 
 // startInWest shows that west manages with what its agent has learned.

@@ -4,6 +4,9 @@
 # each rule about a PVC ends with a term that keeps its current alerts until an agent reports again. The rules also drop the labels of the
 # pod, which change with a restart.
 #
+# While VolumePeerUnreachable fires, the rules for what follows from that keep the alerts that are already firing, but start no new ones.
+# They don't go by the metric of the peer, because a link that often fails for a moment would then keep resetting their timers.
+#
 # The Prometheus of OpenShift gives each series the namespace of the pod, and has the namespace of the PVC in exported_namespace.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -14,6 +17,25 @@ spec:
   groups:
     - name: rook-clusterset-volumes
       rules:
+        - alert: VolumePeerUnreachable
+          # An agent without a mirrored volume has no peer to miss. The agent can take 90 seconds to notice an outage, and the scrape and the
+          # evaluation 30 seconds each, so the alert fires within five minutes.
+          expr: |
+            group (
+              rook_clusterset_agent_peer_up == 0 and on () rook_clusterset_volume_state{role=~"primary|standby"}
+              or
+              ALERTS{alertname="VolumePeerUnreachable"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: The other site is unreachable
+            description: >-
+              The volume agent can't reach Ceph in the other cluster, so that site or the link to it may be down. Run
+              `kubectl rook-clusterset volume status OTHER_CONTEXT THIS_CONTEXT -A` with the kubectl contexts of your two clusters. It
+              doesn't change anything, works while a cluster is down, shows how old the copies are, and prints the failover command if you
+              need one.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/disaster.md
         - alert: VolumeNotProtected
           # The state pending only counts if the alert is already active, or if the PVC has gone without a first copy for six hours.
           # The state new-clone doesn't count, because the agent reports a clone as unprotected once it is four hours old.
@@ -31,6 +53,11 @@ spec:
                 )
               or
               ALERTS{alertname="VolumeNotProtected"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+            or
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              ALERTS{alertname="VolumeNotProtected", alertstate="firing"}
+                and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
             )
           for: 15m
           labels: {severity: critical}
@@ -93,6 +120,11 @@ spec:
               rook_clusterset_volume_copy_age_seconds > 3 * rook_clusterset_volume_snapshot_interval_seconds
               or
               ALERTS{alertname="VolumeCopyTooOld"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+            or
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              ALERTS{alertname="VolumeCopyTooOld", alertstate="firing"}
+                and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
             )
           for: 5m
           labels: {severity: critical}
@@ -127,6 +159,11 @@ spec:
               time() - rook_clusterset_volume_verification_due_timestamp_seconds > 24 * 3600
               or
               ALERTS{alertname="VolumeVerificationOverdue"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+            or
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              ALERTS{alertname="VolumeVerificationOverdue", alertstate="firing"}
+                and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
             )
           for: 15m
           labels: {severity: warning}
@@ -142,6 +179,11 @@ spec:
               rook_clusterset_volume_recovery_points_failing == 1
               or
               ALERTS{alertname="VolumeRecoveryPointsNotTaken"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+            or
+            group by (namespace, exported_namespace, persistentvolumeclaim) (
+              ALERTS{alertname="VolumeRecoveryPointsNotTaken", alertstate="firing"}
+                and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
             )
           for: 15m
           labels: {severity: warning}
