@@ -80,7 +80,8 @@ func TestStatusLeadsThroughADisaster(t *testing.T) {
 		healthy := look(w).words()
 		require.Regexp(t, `^All 6 volumes are protected\. A disaster would now lose up to \w+ of data\. `, healthy)
 		verbose := screenOf(t, w.Command().ReadStatus(0), output.Flags{Verbose: true}).words()
-		for _, detail := range []string{"has an RPO of", "west has a recovery point", "has room for", "The other cluster can"} {
+		details := []string{"has an RPO of", "west has a recovery point", "has room for", "The other cluster can"}
+		for _, detail := range details {
 			require.NotContains(t, healthy, detail)
 			require.Contains(t, verbose, detail)
 		}
