@@ -12,7 +12,6 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
-	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // MissingPrerequisites returns, for each of the two sites, an error for everything that the site lacks to mirror the
@@ -101,6 +100,6 @@ func (s Site) lacksDaemon(ctx context.Context) (bool, error) {
 // listed.
 func (s Site) LacksToolbox(ctx context.Context) bool {
 	pods := &corev1.PodList{}
-	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace), client.MatchingLabels{rook.AppLabel: toolbox.App})
-	return err == nil && len(pods.Items) == 0
+	err := s.Client.List(ctx, pods, client.InNamespace(s.Namespace))
+	return err == nil && !slices.ContainsFunc(pods.Items, toolbox.Is)
 }

@@ -11,8 +11,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -32,19 +32,48 @@ const (
 var ErrMissing = errors.New("no ready pod with the label " + toolboxLabel +
 	": start Rook's toolbox (deploy/examples/toolbox.yaml)")
 
+// notReadyError is ErrMissing for a toolbox that exists, so that nobody is told to create it.
+type notReadyError struct{ namespace, pod string }
+
+func (e notReadyError) Is(target error) bool { return target == ErrMissing }
+
+func (e notReadyError) Error() string {
+	return fmt.Sprintf("Rook's toolbox isn't ready. The events of pod %s in namespace %s say why", e.pod, e.namespace)
+}
+
+// Is returns whether a pod is a toolbox. A deployment tool can give the Deployment its own labels instead of Rook's,
+// and its selector can't be changed afterwards, so the name of the Deployment counts too.
+func Is(pod corev1.Pod) bool {
+	if pod.Labels[rook.AppLabel] == App {
+		return true
+	}
+	owner := metav1.GetControllerOf(&pod)
+	replicaSet := App + "-" + pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey]
+	return owner != nil && owner.Kind == "ReplicaSet" && owner.Name == replicaSet
+}
+
 // findToolbox returns a toolbox pod in the namespace that is ready.
 func findToolbox(ctx context.Context, core typedcorev1.CoreV1Interface, namespace string) (corev1.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeoutOf(ctx))
 	defer cancel()
-	pods, err := core.Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: toolboxLabel})
-	if err != nil {
-		return corev1.Pod{}, fmt.Errorf("find Rook's toolbox: %w", err)
+	missing := fmt.Errorf("namespace %s has %w", namespace, ErrMissing)
+	// Rook's namespace can have thousands of pods, so they are only all listed if the label finds nothing.
+	for _, selector := range []string{toolboxLabel, ""} {
+		pods, err := core.Pods(namespace).List(ctx, metav1.ListOptions{LabelSelector: selector})
+		if err != nil {
+			return corev1.Pod{}, fmt.Errorf("find Rook's toolbox: %w", err)
+		}
+		for _, pod := range pods.Items {
+			switch {
+			case !Is(pod):
+			case rook.IsPodServing(pod):
+				return pod, nil
+			case pod.DeletionTimestamp == nil:
+				missing = notReadyError{namespace: namespace, pod: pod.Name}
+			}
+		}
 	}
-	i := slices.IndexFunc(pods.Items, rook.IsPodServing)
-	if i < 0 {
-		return corev1.Pod{}, fmt.Errorf("namespace %s has %w", namespace, ErrMissing)
-	}
-	return pods.Items[i], nil
+	return corev1.Pod{}, missing
 }
 
 // NewRunner returns a function that runs a command in the namespace's toolbox pod, and returns its standard output. The
