@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
@@ -77,7 +78,11 @@ func (f *forcedFailover) find(ctx context.Context, from, to volume.Cluster) ([]*
 	}
 	err := errors.Join(errs...)
 	if len(promotions) == 0 && err == nil {
-		return nil, run.NothingSelectedError(f.Runner, found, "protected volume")
+		err = run.NothingSelectedError(f.Runner, found, "protected volume")
+	}
+	if len(promotions) == 0 && obstacle.IsRefused(err) && !slices.ContainsFunc(found, volume.IsProtected) {
+		err = errors.Join(err, obstacle.Refuse("%s may be the wrong context. The second one has to be the cluster "+
+			"that the volumes of %s were mirrored to", to.Name, from.Name))
 	}
 	return promotions, err
 }

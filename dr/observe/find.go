@@ -26,6 +26,7 @@ func Find(ctx context.Context, selection pvc.Selection, from, to *volume.Invento
 	found := volume.Match(selection, from, to)
 	_ = volume.ForEach(found, func(v *volume.Volume) error {
 		classify(ctx, v, liveCeph{})
+		ruleOutThirdCluster(ctx, v)
 		return nil
 	})
 	found = append(found, findWithoutPVs(ctx, selection, from, to)...)

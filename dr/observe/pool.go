@@ -95,8 +95,7 @@ func CheckPools(ctx context.Context, p volume.Pair) error {
 		return obstacle.Refuse("rbd-mirror in %s has never connected to pool %s in %s. Check that it is running, and "+
 			"run connect", p.To.Cluster.Name, p.From.PoolName, p.From.Cluster.Name)
 	}
-	return obstacle.Refuse("pool %s in %s is connected to a cluster other than %s. Check the contexts",
-		p.From.PoolName, p.From.Cluster.Name, p.To.Cluster.Name)
+	return otherPeerError(p.From, p.To.Cluster.Name)
 }
 
 // daemonStateLifetime is how long the volumes of a command share one reading of rbd-mirror's pods.

@@ -22,7 +22,8 @@ func NothingSelectedError(r *Runner, found []*volume.Volume, what string) error 
 	if r.Namespace == "" {
 		where = "any namespace"
 	}
-	return errors.Join(append(errs, obstacle.Refuse("no %s is selected in %s: check -n and -l", what, where))...)
+	return errors.Join(append(errs,
+		obstacle.Refuse("no %s is selected in %s: check -n, -l and the contexts", what, where))...)
 }
 
 // FindPairs returns the selected volumes that a command accepts, with objects for both clusters. It fails for a named
