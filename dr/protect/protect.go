@@ -148,6 +148,10 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 		canBeProtected := isCandidate && v.From.HasClaim()
 		return v.Protection == volume.Protected || canBeProtected
 	}
+	if areOnlyInSecond(found) {
+		return nil, p.swappedError(fmt.Sprintf("the selected PVCs are in %s, and not in %s", to.Name, from.Name),
+			from.Name, to.Name)
+	}
 	var tasks []*task
 	for _, v := range found {
 		switch {
@@ -300,16 +304,18 @@ func (t *task) needsOnlyClaim() bool {
 
 // chooseWork skips the volumes that are mirrored in the other direction, and warns about risks to the others.
 func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
-	for _, t := range tasks {
-		if t.isReversed() && !t.onlyClaim {
-			// After a failover, this is routine for many volumes.
-			t.MarkSkipped(fmt.Sprintf("it is mirrored from %s to %s", t.To.Cluster.Name, t.From.Cluster.Name))
-			p.Progress(t, "skipped: %s", t.Conclusion)
-		}
+	from, to := tasks[0].From.Cluster.Name, tasks[0].To.Cluster.Name
+	reversed := volume.Filter(tasks, func(t *task) bool { return t.isReversed() && !t.onlyClaim })
+	for _, t := range reversed {
+		t.MarkSkipped(fmt.Sprintf("it is mirrored from %s to %s", to, from))
 	}
 	remaining := volume.Filter(tasks, (*task).IsActive)
 	if len(remaining) == 0 {
-		return obstacle.Refuse("these volumes are primary in %s: list that cluster first", tasks[0].To.Cluster.Name)
+		return p.swappedError("these volumes are primary in "+to, from, to)
+	}
+	for _, t := range reversed {
+		// After a failover, this is routine for many volumes.
+		p.Progress(t, "skipped: %s", t.Conclusion)
 	}
 	mirrored := volume.Filter(remaining, func(t *task) bool { return !t.onlyClaim })
 	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
