@@ -76,3 +76,11 @@ func TestUsageErrors(t *testing.T) {
 		})
 	}
 }
+
+func TestTopLevelHelpSaysWhereToStartInADisaster(t *testing.T) {
+	var out bytes.Buffer
+	require.Zero(t, execute(t, "", []string{"kubectl-rook_clusterset", "--help"}, nil, &out, nil))
+	require.Regexp(t, "If a site is down.*\n  kubectl rook-clusterset volume status LOST SURVIVOR -A\n", out.String())
+	require.Contains(t, out.String(), "\n  kubectl rook-clusterset COMMAND [flags]\n")
+	require.NotContains(t, out.String(), "[=true|false]")
+}

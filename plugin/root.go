@@ -70,18 +70,21 @@ func run(ctx context.Context, root *cobra.Command, args []string, in io.Reader, 
 // they have a PersistentPreRun of their own, they also get the plugin's, which discards the logs of libraries.
 func Root(version, program string, others ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "rook-clusterset",
+		Use:   "rook-clusterset COMMAND",
 		Short: "Connect Rook Ceph clusters for mirroring and disaster recovery",
 		Long: "rook-clusterset gives Rook's mons and OSDs global IPs that other Kubernetes\n" +
 			"clusters can reach, even if their pod and service networks overlap. Use these\n" +
 			"commands to check a cluster, connect it to a peer, and protect and fail over\n" +
-			"PVCs for disaster recovery.",
+			"PVCs for disaster recovery.\n\n" +
+			"If a site is down, this shows what the other one has, and how to fail over:\n" +
+			"  " + displayName(program) + " volume status LOST SURVIVOR -A",
 		Version:          version,
 		Annotations:      map[string]string{cobra.CommandDisplayNameAnnotation: displayName(program)},
 		SilenceUsage:     true,
 		SilenceErrors:    true,
 		PersistentPreRun: prepareOutput,
 	}
+	root.SetUsageFunc(output.Usage)
 	commands := []*cobra.Command{
 		status.Command(version),
 		check.Command(version),

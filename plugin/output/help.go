@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 // CompleteFlag lets the shell complete the flag with the values, instead of the names of files.
@@ -25,34 +26,54 @@ func SetHelp(cmd *cobra.Command, name string) {
 	for _, child := range cmd.Commands() {
 		SetHelp(child, name)
 	}
-	cmd.SetUsageFunc(usage)
+	cmd.SetUsageFunc(Usage)
 	cmd.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		for line := range strings.Lines(cmp.Or(cmd.Long, cmd.Short)) {
-			PrintText(cmd.OutOrStdout(), "", line)
+		for paragraph := range strings.Lines(cmp.Or(cmd.Long, cmd.Short)) {
+			if strings.TrimSpace(paragraph) != "" {
+				printIndented(cmd.OutOrStdout(), "", paragraph, 0)
+				fmt.Fprintln(cmd.OutOrStdout())
+			}
 		}
-		fmt.Fprintln(cmd.OutOrStdout())
-		_ = usage(cmd)
+		_ = Usage(cmd)
 	})
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return fmt.Errorf("%w: see %s --help", err, cmd.CommandPath())
 	})
 }
 
-func usage(cmd *cobra.Command) error {
+// Usage prints how a command is called, with its subcommands, its examples and its flags.
+func Usage(cmd *cobra.Command) error {
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "Usage:\n  %s\n", cmd.UseLine())
 	if cmd.HasSubCommands() {
 		fmt.Fprintln(out, "\nCommands:")
 	}
 	for _, child := range cmd.Commands() {
-		fmt.Fprintf(out, "  %-*s %s\n", child.NamePadding(), child.Name(), child.Short)
+		if child.IsAvailableCommand() {
+			fmt.Fprintf(out, "  %-*s %s\n", child.NamePadding(), child.Name(), child.Short)
+		}
 	}
 	if cmd.HasExample() {
 		fmt.Fprintf(out, "\nExamples:\n%s\n", cmd.Example)
 	}
-	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(widthOf(out)))
+	fmt.Fprintf(out, "\nFlags:\n%s", withoutBoolValues(cmd.LocalFlags()).FlagUsagesWrapped(widthOf(out)))
 	if cmd.Flags().Lookup("context") != nil {
 		fmt.Fprintln(out, "\nMost connection flags of kubectl, such as --as, also work: see kubectl options.")
 	}
 	return nil
+}
+
+// plainValue hides the method IsBoolFlag, for which pflag prints "[=true|false]" after the name of a flag.
+type plainValue struct{ pflag.Value }
+
+func withoutBoolValues(flags *pflag.FlagSet) *pflag.FlagSet {
+	plain := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.VisitAll(func(flag *pflag.Flag) {
+		shown := *flag
+		if flag.Value.Type() == "bool" {
+			shown.Value = plainValue{flag.Value}
+		}
+		plain.AddFlag(&shown)
+	})
+	return plain
 }

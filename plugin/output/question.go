@@ -15,6 +15,9 @@ import (
 // ErrNoTerminal means that the standard input isn't a terminal, so the user can't answer a question.
 var ErrNoTerminal = errors.New("there is nobody to ask")
 
+// ErrUnconfirmed is wrapped by each error of Confirm.
+var ErrUnconfirmed = errors.New("nothing was changed")
+
 // Confirm asks the user a question before the first change, and returns an error unless the answer is yes. isConfirmed
 // is the value of --yes, with which it succeeds without asking.
 func Confirm(cmd *cobra.Command, terminal io.Writer, question string, isConfirmed bool) error {
@@ -25,12 +28,33 @@ func Confirm(cmd *cobra.Command, terminal io.Writer, question string, isConfirme
 	PrintText(terminal, "", question)
 	switch answer, err := Prompt(cmd, terminal, "Type yes to continue: "); {
 	case errors.Is(err, ErrNoTerminal):
-		return errors.New("nothing was changed, because there is no terminal to ask for confirmation. Add --yes to " +
-			"confirm")
-	case answer != "yes":
-		return errors.New("nothing was changed")
+		return fmt.Errorf("%w, because there is no terminal to ask for confirmation. Add --yes to confirm",
+			ErrUnconfirmed)
+	case err != nil:
+		return ErrUnconfirmed
+	default:
+		return checkAnswer(answer)
 	}
-	return nil
+}
+
+func checkAnswer(answer string) error {
+	switch {
+	case IsYes(answer):
+		return nil
+	case IsNo(answer):
+		return ErrUnconfirmed
+	}
+	return fmt.Errorf("%w, because you have answered %q. Only yes or y continues", ErrUnconfirmed, answer)
+}
+
+// IsYes returns whether an answer is yes or y, in any case.
+func IsYes(answer string) bool {
+	return strings.EqualFold(answer, "yes") || strings.EqualFold(answer, "y")
+}
+
+// IsNo returns whether an answer is no or n, in any case.
+func IsNo(answer string) bool {
+	return strings.EqualFold(answer, "no") || strings.EqualFold(answer, "n")
 }
 
 // Prompt reads one line from the user.

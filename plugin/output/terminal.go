@@ -108,8 +108,11 @@ func printText(w io.Writer, label string, text advice.Text, connections []advice
 
 // printWrapped prints a label and a text, which is broken into lines that fit. The other lines begin below the text.
 func printWrapped(w io.Writer, label, text string) {
+	printIndented(w, label, text, max(utf8.RuneCountInString(label), 2))
+}
+
+func printIndented(w io.Writer, label, text string, indent int) {
 	width, column := widthOf(w), utf8.RuneCountInString(label)
-	indent := max(column, 2)
 	var b strings.Builder
 	b.WriteString(label)
 	for word := range strings.FieldsSeq(reason.Foreign(OneLine(text))) {

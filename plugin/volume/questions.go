@@ -22,10 +22,12 @@ func (o *volumeOptions) ask(cmd *cobra.Command, terminal io.Writer, question str
 	}
 	output.PrintText(terminal, "", question)
 	answer, err := output.Prompt(cmd, terminal, "Type yes or no: ")
-	if err == nil && answer != "yes" && answer != "no" {
+	if err == nil && !output.IsYes(answer) && !output.IsNo(answer) {
 		err = errors.New("the answer is neither yes nor no")
+		output.PrintText(terminal, "", fmt.Sprintf("%q is neither yes nor no, so these volumes stay as they are.",
+			answer))
 	}
-	return answer == "yes", err
+	return output.IsYes(answer), err
 }
 
 // addAccept adds the flag --accept to a command that can have these kinds of doubt.
