@@ -5,6 +5,7 @@ package failback
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -32,13 +33,21 @@ func Run(ctx context.Context, o run.Options, returned, survivor volume.Cluster, 
 	var resynced run.Report
 	if len(needs[newCopy]) > 0 {
 		first := o
-		first.Except = slices.Concat(needs[nothing], needs[move])
+		first.Except, first.IsPrelude = slices.Concat(needs[nothing], needs[move]), true
 		// The records have been read without the lock. If they have changed since, nobody may accept that doubt.
 		first.Ask = func(string) (bool, error) { return false, errors.ErrUnsupported }
 		resynced = resync.Run(ctx, first, survivor, returned, false)
 		// The failover would refuse the split-brain that a dry run has left.
 		if resynced.Err() != nil || o.DryRun {
 			return merge(sorted, resynced)
+		}
+		o.Confirm = func(question string) error {
+			if first.Confirm(question) != nil {
+				// The usual error would say that nothing was changed.
+				return fmt.Errorf("%s has its new copies, but the volumes stay in %s, because you haven't confirmed "+
+					"the move", returned.Name, survivor.Name)
+			}
+			return nil
 		}
 	}
 	o.Except, choices.WaitsForStop = needs[nothing], true
@@ -67,6 +76,7 @@ func sortVolumes(ctx context.Context, r *run.Runner, returned, survivor volume.C
 	if err != nil {
 		return nil, err
 	}
+	r.BeginDigest(len(volumes))
 	needs := map[need][]string{}
 	var errs []error
 	for _, v := range volumes {
@@ -124,6 +134,7 @@ func merge(reports ...run.Report) run.Report {
 	var merged run.Report
 	for _, report := range reports {
 		merged.Notes, merged.Errors = append(merged.Notes, report.Notes...), append(merged.Errors, report.Errors...)
+		merged.HasWritten, merged.HasExplained = merged.HasWritten || report.HasWritten, report.HasExplained
 		for _, result := range report.Results {
 			i := slices.IndexFunc(merged.Results, func(earlier run.Result) bool {
 				return earlier.Namespace == result.Namespace && earlier.Claim == result.Claim &&

@@ -17,8 +17,23 @@ import (
 // transferError is the reason for a wait that only rbd-mirror can end.
 type transferError struct {
 	error
+	Transfer
 
 	pair volume.Pair
+}
+
+// Transfer is the short form of a wait for rbd-mirror.
+type Transfer struct {
+	// Summary says what hasn't happened yet, without Ceph's reports.
+	Summary string
+	// SeemsFaulty is true if those reports show a fault. They also do so for a while after a restart or a resync.
+	SeemsFaulty bool
+}
+
+// TransferOf returns false unless the error is the reason for a wait that only rbd-mirror can end.
+func TransferOf(err error) (Transfer, bool) {
+	found, isTransfer := errors.AsType[transferError](err)
+	return found.Transfer, isTransfer
 }
 
 func (e transferError) Unwrap() error { return e.error }
@@ -26,10 +41,15 @@ func (e transferError) Unwrap() error { return e.error }
 // DaemonPendingError returns a pending error for something that rbd-mirror still has to do. If the wait times out, the
 // command adds the problems that the mirror daemons report. It returns a refusal if the receiving pool stays full.
 func DaemonPendingError(ctx context.Context, p volume.Pair, format string, args ...any) error {
+	why := fmt.Errorf(format, args...)
+	return awaitDaemon(ctx, p, Transfer{Summary: why.Error()}, why)
+}
+
+func awaitDaemon(ctx context.Context, p volume.Pair, transfer Transfer, why error) error {
 	if err := checkNotStalled(ctx, p.To); err != nil {
 		return err
 	}
-	return obstacle.PendingError{Err: transferError{fmt.Errorf(format, args...), p}}
+	return obstacle.PendingError{Err: transferError{why, transfer, p}}
 }
 
 // TransferPendingError is like DaemonPendingError, but adds the part that has stopped, or else what Ceph reports about
@@ -51,14 +71,16 @@ func TransferPendingError(ctx context.Context, p volume.Pair, what string) error
 	if p.To.Image.Report.State == "" {
 		text = fmt.Sprintf("%s %s. Its rbd-mirror hasn't reported a status", p.To.Cluster.Name, what)
 	}
+	transfer := Transfer{Summary: p.To.Cluster.Name + " " + what, SeemsFaulty: true}
 	sent, err := ReadReport(ctx, p.From)
 	if err != nil {
-		return DaemonPendingError(ctx, p, "%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err)
+		return awaitDaemon(ctx, p, transfer,
+			fmt.Errorf("%s. The status in %s couldn't be read: %w", text, p.From.Cluster.Name, err))
 	}
 	heard, isHeard := PeerReport(ctx, p, sent)
 	receiver.IsDisconnected = heard.IsDown() && !heard.IsMissing()
 	if stop := receiver.DescribeStop(); stop != "" {
-		return DaemonPendingError(ctx, p, "%s %s. %s", p.To.Cluster.Name, what, stop)
+		return awaitDaemon(ctx, p, transfer, fmt.Errorf("%s. %s", transfer.Summary, stop))
 	}
 	if sent.IsError() {
 		text += fmt.Sprintf(". In %s, rbd-mirror reports %s", p.From.Cluster.Name, sent)
@@ -67,7 +89,8 @@ func TransferPendingError(ctx context.Context, p volume.Pair, what string) error
 		text += fmt.Sprintf(". The last status that %s received from %s is %s", p.From.Cluster.Name,
 			p.To.Cluster.Name, heard)
 	}
-	return DaemonPendingError(ctx, p, "%s", text)
+	transfer.SeemsFaulty = sent.IsError() || heard.IsError() || p.To.Image.Report.IsError()
+	return awaitDaemon(ctx, p, transfer, errors.New(text))
 }
 
 // PeerReport returns what the daemon of the receiving cluster has written into the report of the sending one.

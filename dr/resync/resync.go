@@ -331,6 +331,7 @@ func checkSpace(tasks []*task, unfinished map[string]int64) error {
 // showAndConfirm shows what is lost, and asks.
 func (r resyncer) showAndConfirm(ctx context.Context, tasks []*task) error {
 	cluster := tasks[0].To.Cluster.Name
+	r.BeginDigest(len(tasks))
 	for _, t := range tasks {
 		r.Say(t, "%s will discard its image %s (ID %s), including all writes that never reached %s. %s",
 			cluster, t.To.Spec(), t.To.Image.ID, t.From.Cluster.Name, t.To.Deletion.Describe(time.Now()))

@@ -32,7 +32,7 @@ func ConcludeMirrored(ctx context.Context, r *run.Runner, v *volume.Volume, deta
 	for _, need := range needs {
 		switch {
 		case obstacle.IsRefused(need):
-			r.WarnOf(v, "%s", need)
+			r.WarnOfState(v, need)
 			state = "mirrored, but not protected yet"
 		case need != nil:
 			return need

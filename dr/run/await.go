@@ -72,7 +72,9 @@ func AwaitInRounds[T volume.Item](
 		var waiting []T
 		var reasons []error
 		for i, err := range volume.CallConcurrently(volume.MaxParallel, volumes, round()) {
-			show(volumes[i], nil)
+			if isLast || !obstacle.IsPending(err) {
+				show(volumes[i], nil)
+			}
 			if !obstacle.IsPending(err) {
 				failed = append(failed, err)
 				continue

@@ -27,7 +27,7 @@ type messageKind struct {
 // BeginDigest keeps the remarks and warnings back if that is a large number of volumes, and sums them up before the
 // next question. The warnings that this leaves out are shown by ShowWithheldOf, or else when the command ends.
 func (r *Runner) BeginDigest(volumes int) {
-	if r.areTooManyToShow(volumes) {
+	if r.areTooManyToShow(volumes) || r.Brief && volumes > fewVolumes {
 		r.digest = &digest{}
 	}
 }

@@ -17,8 +17,8 @@ import (
 
 // summarize switches to a summary of the progress if there are many volumes.
 func (r *Runner) summarize(total int) {
-	if r.areTooManyToShow(total) {
-		r.summary = startSummary(total, r.Print)
+	if isCounted := r.Brief && r.IsPrelude && total > 1; isCounted || r.areTooManyToShow(total) {
+		r.summary = startSummary(total, r.Brief, r.Print)
 	}
 }
 
@@ -162,6 +162,9 @@ func (r *Runner) Skip(item volume.Item, format string, args ...any) {
 // waitPrinter returns a function that shows why a volume is waiting, or takes nil if it no longer is. It shows each
 // reason only once, and is safe for concurrent use.
 func (r *Runner) waitPrinter() func(item volume.Item, reason error) {
+	if r.Brief {
+		return newBriefWait(r.Print).update
+	}
 	if r.summary != nil {
 		return r.summary.setWaiting
 	}

@@ -68,6 +68,10 @@ type Report struct {
 	// Notes and Errors concern the command as a whole.
 	Notes  []string
 	Errors []error
+	// HasWritten is true if the command has sent a write for any volume, whether or not that has succeeded.
+	HasWritten bool
+	// HasExplained is true if the command has already told the user how to finish it.
+	HasExplained bool
 }
 
 // Err returns all errors of the command and its volumes, or nil if there are none.
@@ -133,7 +137,7 @@ func resultOf(v *volume.Volume, isDryRun bool) Result {
 
 // Report returns the results so far.
 func (r *Runner) Report() Report {
-	report := Report{Notes: r.notes, Errors: r.errs}
+	report := Report{Notes: r.notes, Errors: r.errs, HasWritten: r.hasSentWrite.Load(), HasExplained: r.hasExplained}
 	for _, v := range r.Volumes {
 		report.Results = append(report.Results, resultOf(v, r.DryRun))
 	}

@@ -29,6 +29,8 @@ type Runner struct {
 	// digest is nil unless messages are being kept back, and withheld are the warnings that a digest has left out.
 	digest   *digest
 	withheld []advice.Warning
+	// lasting are the warnings that WarnOfState has kept for the end.
+	lasting []advice.Warning
 
 	// summary is nil unless there are so many volumes that their progress is summed up.
 	summary *summary
@@ -64,6 +66,7 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 	}
 	r.summary.stop()
 	r.showWithheld()
+	r.showLasting()
 	if ctx.Err() != nil && r.Report().Err() != nil {
 		r.explainInterruption()
 	}
@@ -86,7 +89,7 @@ func (r *Runner) Change(ctx context.Context, s *volume.Side, what string, write 
 		return err
 	}
 	if !r.IsSummedUp() {
-		r.Progress(s, "%s: %s", s.Cluster.Name, what)
+		r.ShowStep(s, "%s: %s", s.Cluster.Name, what)
 	}
 	err := write()
 	r.noteWrite(s, what, err)
@@ -95,7 +98,7 @@ func (r *Runner) Change(ctx context.Context, s *volume.Side, what string, write 
 	}
 	if r.IsSummedUp() {
 		// A write can wait for long, so it only counts when it is done. The same write of all volumes shares a line.
-		r.Progress(s, "%s: %s", s.Cluster.Name, strings.ReplaceAll(what, cmp.Or(s.ImageName, "IMAGE"), "IMAGE"))
+		r.ShowStep(s, "%s: %s", s.Cluster.Name, strings.ReplaceAll(what, cmp.Or(s.ImageName, "IMAGE"), "IMAGE"))
 	}
 	return nil
 }
@@ -144,6 +147,11 @@ type Options struct {
 	DryRun bool
 	// Verbose shows the progress of each volume, even if there are many.
 	Verbose bool
+	// Brief leaves out the single steps and the short waits, so that a person can follow the output. The volume agent
+	// doesn't set it, because its log should have every write. It must not be combined with Verbose or DryRun.
+	Brief bool
+	// IsPrelude marks a run that only prepares the next one, so brief output only counts its results.
+	IsPrelude bool
 	// Timeout limits each wait, and Interval is the time between two checks during a wait.
 	Timeout, Interval time.Duration
 	// Print shows a line of progress. It has to be safe for concurrent use.

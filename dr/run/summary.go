@@ -40,9 +40,13 @@ type summaryLine struct {
 }
 
 // startSummary returns a summary that prints its numbers regularly. The caller has to call stop.
-func startSummary(total int, printLine func(string)) *summary {
+func startSummary(total int, isBrief bool, printLine func(string)) *summary {
 	s := &summary{print: printLine, total: total, waiting: map[string]error{}}
-	s.stopPrinting = Repeat(summaryInterval, s.flush)
+	flush := s.flush
+	if isBrief {
+		flush = everMoreRarely(flush)
+	}
+	s.stopPrinting = Repeat(summaryInterval, flush)
 	return s
 }
 

@@ -70,7 +70,7 @@ func CompareCopies[V Item](ctx context.Context, r *run.Runner, volumes []V, maxR
 	defer c.meter.stop()
 	return volume.ForEach(volumes, func(item V) error {
 		t := item.GetTask()
-		r.Progress(t, "comparing the copy with the original")
+		r.ShowStep(t, "comparing the copy with the original")
 		err := c.compare(ctx, t)
 		t.Verification = t.comparison.summarize()
 		if t.Verification.Result != volume.NotChecked {

@@ -58,7 +58,7 @@ func PlanScan[V Item](ctx context.Context, r *run.Runner, volumes []V) (Scan, er
 func explainMaps(r *run.Runner, t *Task, found [2]rbd.ObjectMap) {
 	const consequence = "so all of its possible objects have to be checked, even in space that was never used"
 	if found[0].State == rbd.AbsentMap || found[1].State == rbd.AbsentMap {
-		r.Progress(t, "its image lacks the object-map feature, %s", consequence)
+		r.ShowStep(t, "its image lacks the object-map feature, %s", consequence)
 	}
 	for i, s := range t.Sides() {
 		if found[i].State == rbd.InvalidMap {

@@ -3,6 +3,7 @@ package volume
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -79,4 +80,12 @@ func (v *Volume) Namesakes(all []*Volume) []*Volume {
 func (v *Volume) IsSuperseded(all []*Volume) bool {
 	isInUse := func(other *Volume) bool { return other.Release == nil }
 	return v.Original().Binding() == pvc.Replaced || slices.ContainsFunc(v.Namesakes(all), isInUse)
+}
+
+// ListLabels names the volumes that a message applies to. Of more than three, it only names the first one.
+func ListLabels(labels []string) string {
+	if len(labels) > 3 {
+		return fmt.Sprintf("%s and %d more", slices.Min(labels), len(labels)-1)
+	}
+	return strings.Join(slices.Sorted(slices.Values(labels)), ", ")
 }
