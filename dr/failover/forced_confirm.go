@@ -44,8 +44,14 @@ func (f *forcedFailover) showAndConfirm(ctx context.Context, promotions []*promo
 		f.EndDigest()
 		return nil
 	case f.wish.IsNewest():
-		return f.RequireConfirmation(fmt.Sprintf("All later writes are lost. The application must not serve users in "+
-			"the other cluster, even when that cluster returns. Promote these volumes in %s?", cluster))
+		var times []rbd.DataTime
+		for _, t := range changing {
+			if t.Owner.IsActive() && !t.choice.Time.Time.IsZero() {
+				times = append(times, t.choice.Time)
+			}
+		}
+		return f.RequireConfirmation(fmt.Sprintf("%s The application must not serve users in %s, even when that "+
+			"cluster returns. Promote these volumes in %s?", describeLoss(times, time.Now()), f.lost.Name, cluster))
 	}
 	return f.RequireConfirmation(fmt.Sprintf("The volumes lose everything that was written after their recovery "+
 		"points. Go back to these points in %s?", cluster))

@@ -2,8 +2,11 @@ package failover
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -21,7 +24,18 @@ type handover struct {
 	// selected and ready have the volumes of each namespace that the failover should move, and that it has moved.
 	selected map[string][]*volume.Volume
 	ready    map[string][]*volume.Side
+	// unnamed are the namespaces that are ready in cluster, and that flush will name together.
+	unnamed  []string
+	cluster  string
+	hasNamed bool
 }
+
+const (
+	// fewNamespaces is the number of namespaces that get a line each in brief output.
+	fewNamespaces = 3
+	// readyDelay is how long a namespace that is ready waits for others to share its line.
+	readyDelay = 5 * time.Second
+)
 
 // newHandover has to be called between two steps, when the volumes that stay behind are known. A volume that has been
 // refused keeps its namespace from being ready.
@@ -47,12 +61,8 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 		return !slices.ContainsFunc(ready, func(other *volume.Side) bool { return other.Owner == v })
 	})
 
-	switch {
-	case len(missing) > 0:
-	case len(ready) > 1:
-		h.Announce("Namespace %s is ready in %s: its %d volumes can be mounted.", namespace, s.Cluster.Name, len(ready))
-	case h.IsSummedUp():
-		h.Announce("Namespace %s is ready in %s: %s can be mounted.", namespace, s.Cluster.Name, s.Owner.Key.Name)
+	if len(missing) == 0 {
+		h.announce(namespace, ready)
 	}
 
 	pods, err := s.WaitingPods(ctx)
@@ -64,6 +74,45 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 			h.adviseOnWaitingPod(s, pod)
 		}
 	}
+}
+
+// announce says that a namespace is ready. If brief output has many of them, only the first gets a line of its own.
+func (h *handover) announce(namespace string, ready []*volume.Side) {
+	cluster := ready[0].Cluster.Name
+	text := fmt.Sprintf("Namespace %s is ready in %s: %s can be mounted.", namespace, cluster, ready[0].Owner.Key.Name)
+	if len(ready) > 1 {
+		text = fmt.Sprintf("Namespace %s is ready in %s: its %d volumes can be mounted.", namespace, cluster,
+			len(ready))
+	}
+	// The result of a single volume says the same.
+	if len(ready) > 1 || h.IsSummedUp() {
+		h.Note(text)
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !h.Brief || len(h.selected) <= fewNamespaces || !h.hasNamed {
+		h.hasNamed = true
+		h.Print(text)
+		return
+	}
+	if h.unnamed, h.cluster = append(h.unnamed, namespace), cluster; len(h.unnamed) == 1 {
+		time.AfterFunc(readyDelay, h.flush)
+	}
+}
+
+// flush names the namespaces that announce has kept back. It has to be called after the last volume.
+func (h *handover) flush() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	slices.Sort(h.unnamed)
+	switch names := strings.Join(h.unnamed, ", "); len(h.unnamed) {
+	case 0:
+	case 1:
+		h.Print(fmt.Sprintf("Namespace %s is ready in %s.", names, h.cluster))
+	default:
+		h.Print(fmt.Sprintf("These namespaces are ready in %s: %s.", h.cluster, names))
+	}
+	h.unnamed = nil
 }
 
 // adviseOnWaitingPod says how to spare a pod the kubelet's back-off, which grows to two minutes.

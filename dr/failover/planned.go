@@ -69,7 +69,7 @@ func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choice
 	cannotContinue := o.DryRun || report.Err() != nil
 	isOnlyPrepared := choices.WaitsForStop && cannotContinue
 	if !isOnlyPrepared {
-		notes := report.Notes
+		notes, hasPrepared := report.Notes, report.HasWritten
 		report = o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 			r.InheritNotes(notes)
 			f := &plannedFailover{Runner: r, choices: choices, decisions: prepared.decisions}
@@ -83,6 +83,7 @@ func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choice
 			f.reportDowntime(moves)
 			return f.explainFailure(ctx, moves)
 		})
+		report.HasWritten = report.HasWritten || hasPrepared
 	}
 	if ctx.Err() == nil && seemsDown(report.Err(), from.Name) {
 		report.Errors = append(report.Errors, fmt.Errorf("a planned failover needs both clusters, and %[1]s doesn't "+
@@ -147,6 +148,7 @@ func (f *plannedFailover) failOver(ctx context.Context, moves []*move) {
 		}
 	}
 	f.handover = newHandover(f.Runner)
+	defer f.handover.flush()
 	course.Finish(ctx, []run.Step[*move]{
 		{Name: "promote", Each: f.promote, IsIndependent: true},
 		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
@@ -351,10 +353,14 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 		return nil
 	}
 	f.confirmed.Insert(risks.UnsortedList()...)
-	for _, m := range leaving {
-		f.Say(m, "will move to %s", m.To.Cluster.Name)
+	say, volumes := f.Say, "these volumes"
+	if f.Brief && f.HasDigest() && len(leaving) > 1 {
+		say, volumes = f.SayDetail, fmt.Sprint(len(leaving), " volumes")
 	}
-	return f.RequireConfirmation(fmt.Sprintf("Fail these volumes over to %s?", moves[0].To.Cluster.Name))
+	for _, m := range leaving {
+		say(m, "will move to %s", m.To.Cluster.Name)
+	}
+	return f.RequireConfirmation(fmt.Sprintf("Fail %s over to %s?", volumes, moves[0].To.Cluster.Name))
 }
 
 func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {

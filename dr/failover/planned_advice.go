@@ -106,7 +106,7 @@ func (f *plannedFailover) showPrimaries(ctx context.Context, moves []*move) (isA
 // seemsDown returns whether an error says that a cluster couldn't be reached, rather than that it has said no.
 func seemsDown(err error, cluster string) bool {
 	unreadable, isUnreadable := errors.AsType[obstacle.UnreadableError](err)
-	if !isUnreadable || unreadable.Cluster != cluster {
+	if !isUnreadable || unreadable.Cluster != cluster || errors.Is(unreadable.Err, obstacle.ErrNoContext) {
 		return false
 	}
 	failure, hasFailed := errors.AsType[rbd.Error](unreadable.Err)

@@ -42,6 +42,9 @@ func IsPending(err error) bool {
 	return found
 }
 
+// ErrNoContext means that the kubeconfig lacks a context, which says nothing about whether its cluster is down.
+var ErrNoContext = errors.New("the kubeconfig has no context")
+
 // UnreadableError means that a request to Kubernetes or Ceph has failed.
 type UnreadableError struct {
 	// Cluster is the name of the cluster that the request was sent to.
