@@ -2,6 +2,8 @@ package volume
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,6 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -23,7 +26,7 @@ func plainClients(
 ) (client.Client, func(string) rbd.Caller, error) {
 	config, err := contexts.Select(name, "").Config.ClientConfig()
 	if err != nil {
-		return nil, nil, fmt.Errorf("read the context %s: %w", name, err)
+		return nil, nil, contextError(contexts, name, err)
 	}
 	config.QPS = -1
 	clients, err := kubernetes.NewForConfig(config)
@@ -48,6 +51,16 @@ func plainClients(
 		}
 		return callers[namespace]
 	}, nil
+}
+
+// contextError says why a context can't be used. If it doesn't exist, the error names those that do.
+func contextError(contexts cluster.TwoContexts, name string, err error) error {
+	raw, _ := contexts.Select("", "").Config.RawConfig()
+	if len(raw.Contexts) == 0 || raw.Contexts[name] != nil {
+		return fmt.Errorf("read the context %s: %w", name, err)
+	}
+	return fmt.Errorf("%w %s. Its contexts are %s", obstacle.ErrNoContext, name,
+		volume.ListClaims(slices.Collect(maps.Keys(raw.Contexts)), false))
 }
 
 // open returns the cluster of a context, without sending a request. If the kubeconfig lacks the context, the cluster

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/failback"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -38,6 +39,7 @@ func failbackCommand() *cobra.Command {
 		if choices.Released, err = o.parseReleased(); err != nil {
 			return run.Report{}, err
 		}
+		o.ending = ending.Failback(contexts[0], contexts[1])
 		return failback.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
 	}
 	return o.withPVCSelection(cmd, run)

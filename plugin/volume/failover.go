@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -90,8 +91,13 @@ func failoverCommand() *cobra.Command {
 		}
 		from, to := o.open(contexts[0]), o.open(contexts[1])
 		if force {
+			o.ending = ending.Forced(from.Name, to.Name)
+			if !asOf.IsNewest() {
+				o.ending = ending.ForcedAsOf(from.Name, to.Name)
+			}
 			return failover.Forced(ctx, options, from, to, choices), nil
 		}
+		o.ending = ending.Planned(from.Name, to.Name)
 		return failover.Planned(ctx, options, from, to, choices), nil
 	}
 	return o.withPVCSelection(cmd, run)

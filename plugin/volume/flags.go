@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -32,6 +32,8 @@ type volumeOptions struct {
 	// doubts are the kinds of doubt that the command can have, and accepted is the value of --accept.
 	doubts   []volume.DoubtKind
 	accepted []string
+	// ending words the last lines of the command. The operation sets it, unless it prints its own result.
+	ending ending.Hook
 }
 
 func (o *volumeOptions) addSelection(cmd *cobra.Command) {
@@ -99,14 +101,12 @@ func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, 
 		return s, fmt.Errorf("--request-timeout is %s, but it must be a positive duration, "+
 			"such as 2m", o.requestTimeout)
 	}
-	for _, name := range names {
-		// This is how kubectl get -o name prints a PersistentVolume.
-		if volumeName, isVolume := strings.CutPrefix(name, "persistentvolume/"); isVolume {
-			name = pvc.VolumePrefix + volumeName
-		}
-		s.Names = append(s.Names, name)
+	var named string
+	if named, s.Names, err = parseNames(names, o.namespace); err != nil {
+		return s, err
 	}
-	selectsWholeCluster := o.allNamespaces && o.selector == ""
+	// NAMESPACE/PVC is what the commands print with -A, so the user is likely to leave that flag in.
+	selectsWholeCluster := o.allNamespaces && o.selector == "" && named == ""
 	selectsAll := o.all || selectsWholeCluster
 	ways := slices.DeleteFunc([]bool{len(s.Names) > 0, o.selector != "", selectsAll},
 		func(isUsed bool) bool { return !isUsed })
@@ -115,6 +115,10 @@ func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, 
 	}
 	if s.Labels, err = labels.Parse(o.selector); err != nil {
 		return s, fmt.Errorf("parse --selector: %w", err)
+	}
+	if named != "" {
+		s.Namespace = named
+		return s, nil
 	}
 	if o.allNamespaces {
 		if o.namespace != "" {

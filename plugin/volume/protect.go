@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -52,6 +53,7 @@ func protectCommand() *cobra.Command {
 			return run.Report{}, fmt.Errorf(
 				"--interval is %q, but it must be in minutes, hours or days, such as 5m, 2h or 1d", interval)
 		}
+		o.ending = ending.Protect(contexts[0], contexts[1])
 		return protect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
 	}
 	return o.withPVCSelection(cmd, run)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/prune"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -30,6 +31,7 @@ func pruneCommand() *cobra.Command {
 	o.addAccept(cmd, volume.DeletedByMistakeDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
+		o.ending = ending.Prune
 		return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
 	}
 	return o.withPVCSelection(cmd, run)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -38,6 +39,7 @@ func rebindCommand() *cobra.Command {
 		return o.selectionIn(args[:1], args[1:])
 	}
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
+		o.ending = ending.Rebind(contexts[0])
 		return rebind.Run(ctx, options, o.open(contexts[0])), nil
 	}
 	return o.withRunFlags(cmd, selection, run)

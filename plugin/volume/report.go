@@ -1,8 +1,12 @@
 package volume
 
 import (
+	"errors"
+	"io"
+
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -15,6 +19,16 @@ type resultList struct {
 
 	Notes  []string `json:"notes,omitempty"`
 	Errors []string `json:"errors,omitempty"`
+}
+
+// PrintEnding prints the result of a command and the next step.
+func PrintEnding(w io.Writer, o run.Options, report run.Report, hook ending.Hook) {
+	if isSaidByError := errors.Is(report.Err(), output.ErrUnconfirmed) && !report.HasWritten; isSaidByError {
+		return
+	}
+	if text := ending.Of(o, report, hook); !text.IsZero() {
+		output.PrintAdvice(w, "", text)
+	}
 }
 
 // PrintReport prints the report if the user has chosen a format for programs. People have already seen its messages
@@ -43,6 +57,9 @@ func PrintReport(cmd *cobra.Command, format *output.Flags, report run.Report) er
 // printAllButLast prints each of the joined errors except the last one, which it returns for the caller to print.
 func printAllButLast(cmd *cobra.Command, err error) error {
 	errs := volume.SplitErrors(err)
+	if isVerbose, _ := cmd.Flags().GetBool("verbose"); !isVerbose {
+		errs = mergeErrors(errs)
+	}
 	for _, err := range errs[:len(errs)-1] {
 		output.PrintError(cmd.ErrOrStderr(), "error: ", err)
 	}

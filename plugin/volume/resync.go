@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -44,6 +45,7 @@ func resyncCommand() *cobra.Command {
 			return run.Report{}, fmt.Errorf("choose which version to discard with --discard %s "+
 				"or --discard %s", contexts[0], contexts[1])
 		}
+		o.ending = ending.Resync(contexts[1-i], discard)
 		return resync.Run(ctx, options, o.open(contexts[1-i]), o.open(discard), isPermanent), nil
 	}
 	return o.withPVCSelection(cmd, run)

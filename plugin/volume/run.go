@@ -38,7 +38,7 @@ func (o *volumeOptions) withRunFlags(
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "check the volumes and print what would change, without "+
 		"changing anything")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", time.Hour, "how long to wait for each step")
-	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show the progress of each volume, even if there are many")
+	cmd.Flags().BoolVar(&o.verbose, "verbose", false, "show each step and the details of each volume")
 	format := output.AddFlagsWithoutTable(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		selection, err := selectionOf(args)
@@ -59,6 +59,7 @@ func (o *volumeOptions) withRunFlags(
 		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), run.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, contexts), AcceptedDoubts: accepted, Command: commandOf(cmd, args),
+			Brief:   !o.verbose && !o.dryRun,
 			Confirm: func(question string) error { return output.Confirm(cmd, terminal, question, o.yes) },
 			Ask:     func(question string) (bool, error) { return o.ask(cmd, terminal, question) },
 			Print: func(line string) {
@@ -76,6 +77,8 @@ func (o *volumeOptions) withRunFlags(
 		if err != nil {
 			return err
 		}
+		PrintEnding(terminal, run.Options{Selection: selection, DryRun: o.dryRun, Command: commandOf(cmd, args)},
+			report, o.ending)
 		return PrintReport(cmd, format, report)
 	}
 	return cmd

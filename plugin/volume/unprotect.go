@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/unprotect"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -26,6 +27,7 @@ func unprotectCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
+		o.ending = ending.Unprotect
 		return unprotect.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
 	}
 	return o.withPVCSelection(cmd, run)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/ending"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
@@ -40,6 +41,7 @@ func verifyCommand() *cobra.Command {
 		if choices.FillZeroed && !choices.Repair {
 			return run.Report{}, errors.New("--fill-zeroed only works together with --repair")
 		}
+		o.ending = ending.Verify
 		return verify.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1]), choices), nil
 	}
 	return o.withPVCSelection(cmd, run)

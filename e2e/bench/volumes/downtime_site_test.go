@@ -280,9 +280,9 @@ func (s *measuredSite) forceSite() forcedFailover {
 	output, began := s.run("failover", "east", "west", "-A", "--force", "--yes")
 	s.requireMoved(s.West)
 	ready := volume.Filter(output, func(line outputLine) bool {
-		return strings.Contains(line.text, " is ready in west")
+		return strings.Contains(line.text, " ready in west")
 	})
-	require.Len(s.T, ready, siteNamespaces)
+	require.NotEmpty(s.T, ready)
 	memory, err := limit.Peak()
 	require.NoError(s.T, err)
 	return forcedFailover{first: ready[0].at.Sub(began), end: output.end().Sub(began), memory: memory}

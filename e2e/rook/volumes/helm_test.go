@@ -115,7 +115,7 @@ func (r *release) prepareDisaster(s scene) {
 func (r *release) force(s scene) {
 	s.Run("cp $KUBECONFIG cut; kubectl --kubeconfig cut config set-cluster east --server https://127.0.0.1:1")
 	out := s.force(func() string {
-		return s.RunPages("forced-failover", rig.Edit{Pattern: "-A", Text: "--all --yes --kubeconfig cut"})
+		return s.RunPages("forced-failover", rig.Edit{Pattern: "-A", Text: "--all --yes --verbose --kubeconfig cut"})
 	})
 	require.Contains(s.T, out, "east can't be reached")
 	require.Contains(s.T, out, "retry a failed detach")

@@ -1,0 +1,81 @@
+package ending
+
+import "github.com/rook-clusterset/rook-clusterset/api/advice"
+
+// Protect is the Hook of volume protect.
+func Protect(from, to string) Hook {
+	return func(s Success) advice.Text {
+		return advice.Say("%s has the PVCs and the data of %s. To see how old the copies are, run: %s", to,
+			s.Volumes, s.command("status", from, to))
+	}
+}
+
+// Planned is the Hook of a planned failover.
+func Planned(from, to string) Hook {
+	return func(s Success) advice.Text {
+		back := s.command("failover", to, from)
+		if !s.HasChanged {
+			return advice.Say("%s was already the primary cluster of %s. The cluster that takes over comes second, "+
+				"so if that should be %s, run: %s", to, s.Volumes, from, back)
+		}
+		return advice.Say("%s has taken over %s, and you can start the applications there. To move back later, stop "+
+			"them and run: %s", to, s.Volumes, back)
+	}
+}
+
+// Forced is the Hook of a forced failover with the newest data.
+func Forced(lost, survivor string) Hook {
+	return func(s Success) advice.Text {
+		if !s.HasChanged {
+			return advice.Say("%s was already the primary cluster of %s. To see what is left to do, run: %s", survivor,
+				s.Volumes, s.command("status", lost, survivor))
+		}
+		return advice.Say("%s has taken over %s. Start the applications there, check their data, and send your users "+
+			"to %s. Nothing is mirrored until you fail back. When %s has returned, stop the applications in %s and "+
+			"run: %s", survivor, s.Volumes, survivor, lost, lost, s.command("failback", lost, survivor))
+	}
+}
+
+// ForcedAsOf is the Hook of a forced failover to recovery points. Whether the first cluster needs a resync depends on
+// where each volume was primary.
+func ForcedAsOf(from, to string) Hook {
+	return func(s Success) advice.Text {
+		return advice.Say("%s has the earlier data of %s, and you can start the applications there. To see whether "+
+			"%s needs a resync, run: %s", to, s.Volumes, from, s.command("status", from, to))
+	}
+}
+
+// Failback is the Hook of volume failback.
+func Failback(returned, survivor string) Hook {
+	return func(s Success) advice.Text {
+		return advice.Say("%s has %s back, and mirrors to %s again. Start the applications in %s, and send your "+
+			"users there. To check the copies, run: %s", returned, s.Volumes, survivor, returned,
+			s.command("status", returned, survivor))
+	}
+}
+
+// Resync is the Hook of volume resync.
+func Resync(kept, discarded string) Hook {
+	return func(s Success) advice.Text {
+		return advice.Say("%s mirrors %s to %s, and the applications can stay where they are. To move them to %s, "+
+			"run: %s", kept, s.Volumes, discarded, discarded, s.command("failover", kept, discarded, "--wait-for-stop"))
+	}
+}
+
+// Verify is the Hook of volume verify.
+func Verify(s Success) advice.Text {
+	return advice.Say("Both clusters have the same data for %s.", s.Volumes)
+}
+
+// Unprotect is the Hook of volume unprotect.
+func Unprotect(s Success) advice.Text { return advice.Say("Mirroring has ended for %s.", s.Volumes) }
+
+// Prune is the Hook of volume prune.
+func Prune(s Success) advice.Text { return advice.Say("The command has deleted %s.", s.Volumes) }
+
+// Rebind is the Hook of volume rebind.
+func Rebind(cluster string) Hook {
+	return func(s Success) advice.Text {
+		return advice.Say("In %s, new pods now get the mirrored data of %s.", cluster, s.Volumes)
+	}
+}

@@ -1,0 +1,71 @@
+// Package ending words the last lines of a command that changes volumes: its result, and the next step. It only looks
+// at the command's report, so anything that needs to read a cluster belongs in the package of that command.
+package ending
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
+)
+
+// Hook returns the result and the next step of one command, for the volumes that have succeeded.
+type Hook func(Success) advice.Text
+
+// Success is what a Hook knows about the run.
+type Success struct {
+	// Volumes is how many have succeeded, such as "1 volume" or "6 volumes".
+	Volumes string
+	// HasChanged is false if the command has found nothing to do.
+	HasChanged bool
+
+	selection []string
+}
+
+// command returns another volume command for the same selection.
+func (s Success) command(words ...string) advice.Command {
+	return advice.Volume(slices.Concat(words, s.selection)...)
+}
+
+// Of returns the last lines of a command, which are zero if there is nothing to add. hook is nil for a command that
+// prints its own result. The errors of the report are printed after these lines.
+func Of(o run.Options, report run.Report, hook Hook) advice.Text {
+	hasFailed := report.Err() != nil
+	switch {
+	case o.DryRun && !hasFailed && count(report, run.Planned) > 0:
+		return o.Command.Replace(" --dry-run", "").After("This was a dry run, so nothing has changed. To go ahead, run")
+	case report.HasExplained:
+		return advice.Text{}
+	}
+	var parts []advice.Text
+	succeeded := count(report, run.Succeeded)
+	if !report.HasWritten {
+		parts = append(parts, advice.Say("Nothing has changed."))
+	}
+	if succeeded > 0 && hook != nil {
+		parts = append(parts,
+			hook(Success{Volumes: volumes(succeeded), HasChanged: report.HasWritten, selection: o.Arguments()}))
+	}
+	if hasFailed && report.HasWritten {
+		parts = append(parts,
+			o.Command.After("The command hasn't finished. When you have dealt with the errors below, run it again"))
+	}
+	return advice.Join(parts...)
+}
+
+func count(report run.Report, outcome run.Outcome) (n int) {
+	for _, result := range report.Results {
+		if result.Outcome == outcome {
+			n++
+		}
+	}
+	return n
+}
+
+func volumes(n int) string {
+	if n == 1 {
+		return "1 volume"
+	}
+	return fmt.Sprintf("%d volumes", n)
+}
