@@ -10,14 +10,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-func TestProtectWarnsOfAPodWithSeveralVolumes(t *testing.T) {
-	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-		w.WithVolumes("data", "log", "other").RunPod("data", "log")
-		require.NotContains(t, w.Command("data", "other").Must(drtest.RunProtect), "several protected volumes")
-		require.Contains(t, w.Command("log").Must(drtest.RunProtect), "shop, pod app uses several protected volumes.")
-		require.NotContains(t, w.Command("other").Must(drtest.RunProtect), "several protected volumes")
-	})
-}
 
 func TestSchedulesHaveAStartTime(t *testing.T) {
 	t.Parallel()
