@@ -23,12 +23,19 @@ type WayBack struct {
 // noteWrite remembers that a write has been sent, and whether its result is known.
 func (r *Runner) noteWrite(s *volume.Side, what string, err error) {
 	r.hasSentWrite.Store(true)
+	r.written.Store(s.Owner, true)
 	_, isFromCeph := errors.AsType[rbd.Error](err)
 	var fromKubernetes apierrors.APIStatus
 	if err == nil || isFromCeph || errors.As(err, &fromKubernetes) || obstacle.IsRefused(err) {
 		return
 	}
 	r.unanswered.Store(s.Owner, what+" in "+s.Cluster.Name)
+}
+
+// HasWrittenTo returns whether this run has sent a write to the volume.
+func (r *Runner) HasWrittenTo(v *volume.Volume) bool {
+	_, isWritten := r.written.Load(v)
+	return isWritten
 }
 
 // SayIfUnknown tells the user if a write to the volume has got no answer, and returns whether that is so. Such a write

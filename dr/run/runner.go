@@ -50,6 +50,8 @@ type Runner struct {
 	unanswered   sync.Map
 	hasSentWrite atomic.Bool
 	hasExplained bool
+	// written has the volumes to which a write has been sent.
+	written sync.Map
 	// abort cancels the context of the command.
 	abort context.CancelCauseFunc
 }
@@ -71,6 +73,9 @@ func (o Options) Run(ctx context.Context, command func(context.Context, *Runner)
 		r.explainInterruption()
 	}
 	r.Unlock(ctx)
+	if o.AfterRun != nil {
+		o.AfterRun(r)
+	}
 	return r.Report()
 }
 
@@ -168,4 +173,6 @@ type Options struct {
 	Command advice.Command
 	// Holder describes this command to other people who run into its lock.
 	Holder string
+	// AfterRun is called at the end of each run, of which a command can have several. It can be nil.
+	AfterRun func(*Runner)
 }

@@ -51,6 +51,8 @@ func Steps[V volume.Item](ctx context.Context, r *Runner, volumes []V, steps []S
 type Course[V volume.Item] struct {
 	runner  *Runner
 	volumes []V
+	// isApart is true for a course that runs beside others.
+	isApart bool
 }
 
 // Begin accepts the volumes. They count as stopped until they have passed the steps that are given to Finish.
@@ -86,7 +88,7 @@ func (c Course[V]) take(ctx context.Context, steps []Step[V], later int) bool {
 		} else {
 			err = runForEach(ctx, c.runner, volumes, stage, len(steps)+later)
 		}
-		endsCommand := c.runner.RecordError(err)
+		endsCommand := c.record(ctx, volumes, err)
 		stopsOthers := err != nil && !stage[0].IsIndependent
 		if endsCommand || stopsOthers {
 			return false
