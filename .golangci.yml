@@ -232,6 +232,19 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/internal/kube
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "what the operations share depends on none of them"}
+        journal:
+          files: ["**/dr/journal/*", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/rook-clusterset/rook-clusterset/api/
+            - github.com/rook-clusterset/rook-clusterset/dr/observe
+            - github.com/rook-clusterset/rook-clusterset/dr/pvc
+            - github.com/rook-clusterset/rook-clusterset/dr/rbd
+            - github.com/rook-clusterset/rook-clusterset/dr/records
+            - github.com/rook-clusterset/rook-clusterset/dr/run
+            - github.com/rook-clusterset/rook-clusterset/dr/volume
+          deny:
+            - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the operations write to the journal, which knows none of them"}
         rbd:
           files: ["**/dr/rbd/*", "!$test"]
           list-mode: lax

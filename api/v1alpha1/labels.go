@@ -146,6 +146,9 @@ const (
 	PeerRecordsObject = "rook-clusterset.peer-records"
 	// RehearsalsObject is a RADOS object in a mirrored pool. Its omap lists what the running rehearsals have created.
 	RehearsalsObject = "rook-clusterset.rehearsals"
+	// JournalObject is a RADOS object in a mirrored pool. Its omap has the last rehearsals and failovers of each
+	// namespace.
+	JournalObject = "rook-clusterset.journal"
 	// RecoveryPointsObject is a RADOS object in a mirrored pool. Its omap describes each recovery point as JSON, by the
 	// name of the point's image.
 	RecoveryPointsObject = "rook-clusterset.recovery-points"

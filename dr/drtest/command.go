@@ -65,7 +65,7 @@ type Command struct {
 
 	Mu     sync.Mutex
 	Writes int
-	// Written describes each write.
+	// Written describes each write, apart from those to the journal, on which nothing depends.
 	Written   []string
 	printed   strings.Builder
 	Questions []string
@@ -216,10 +216,12 @@ var ReadingOperations = []string{
 	"inherited_map_options", "mons", "omap_part", "clock",
 }
 
-// DescribeWrite returns "" for a request that only reads.
+// DescribeWrite returns "" for a request that only reads, or that only adds to the journal.
 func DescribeWrite(request rbd.Request) string {
 	switch {
 	case slices.Contains(ReadingOperations, request.Operation):
+		return ""
+	case request.Operation == "set_omap" && request.Args[0] == v1alpha1.JournalObject:
 		return ""
 	case request.Operation == "mirror" || request.Operation == "schedule":
 		return fmt.Sprint(request.Operation, " ", request.Args[0])

@@ -10,8 +10,10 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -21,6 +23,7 @@ import (
 // moves them back with a planned failover that waits for the application to stop. It can be repeated after an
 // interruption, like both of those.
 func Run(ctx context.Context, o run.Options, returned, survivor volume.Cluster, choices failover.Options) run.Report {
+	defer journal.Begin(ctx, &o, records.FailbackKind, survivor.Name, returned.Name)()
 	var needs map[need][]string
 	sorted := o.Run(ctx, func(ctx context.Context, r *run.Runner) (err error) {
 		needs, err = sortVolumes(ctx, r, returned, survivor)

@@ -9,7 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -29,6 +31,7 @@ import (
 // Forced makes the selected volumes primary in the second cluster, with the data that choices.Wish asks for, after the
 // user has seen how old that data is. The first cluster doesn't have to answer.
 func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
+	defer journal.Begin(ctx, &o, records.ForcedFailoverKind, from.Name, to.Name)()
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		f := &forcedFailover{Runner: r, released: choices.Released, wish: choices.Wish}
 		promotions, err := f.find(ctx, from, to)

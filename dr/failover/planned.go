@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -61,6 +62,7 @@ import (
 
 // Planned makes the selected volumes primary in the second cluster without losing any data. Both clusters have to work.
 func Planned(ctx context.Context, o run.Options, from, to volume.Cluster, choices Options) run.Report {
+	defer journal.Begin(ctx, &o, records.PlannedFailoverKind, from.Name, to.Name)()
 	prepared := preparation{decisions: newDecisions()}
 	var report run.Report
 	if choices.WaitsForStop {

@@ -8,8 +8,10 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/verify"
@@ -41,6 +43,7 @@ import (
 // Restore gives the selected volumes the data of their recovery points in the standby cluster, and leaves them primary
 // in the home cluster. Both clusters have to work.
 func Restore(ctx context.Context, o run.Options, home, standby volume.Cluster, wish state.Wish) run.Report {
+	defer journal.Begin(ctx, &o, records.RestoreKind, standby.Name, home.Name)()
 	wish.Returns = true
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		f := &restorer{

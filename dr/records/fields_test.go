@@ -45,6 +45,7 @@ func storedTypes() map[string]reflect.Type {
 	addTables(types, records.Points)
 	addTables(types, records.Restores)
 	addTables(types, records.Rehearsals)
+	addTables(types, records.Journal)
 	addTables(types, records.Deletions)
 	return types
 }

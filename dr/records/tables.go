@@ -1,9 +1,9 @@
 // Package records has the state that rook-clusterset keeps in Ceph: its formats, and the requests that read and write
 // it. This file lists all of it. The state that is kept in Kubernetes is in the annotations of package v1alpha1.
 //
-// Almost everything is in the omaps of seven RADOS objects in each mirrored pool. Ceph doesn't mirror those objects, and
-// writing them doesn't take the exclusive lock of an image, which could blocklist a node that is briefly away. A record
-// can come from the other cluster, so code that reads one has to assume that it may be wrong or malicious.
+// Almost everything is in the omaps of eight RADOS objects in each mirrored pool. Ceph doesn't mirror those objects,
+// and writing them doesn't take the exclusive lock of an image, which could blocklist a node that is briefly away. A
+// record can come from the other cluster, so code that reads one has to assume that it may be wrong or malicious.
 //
 // Seven things belong to an image, and so are kept elsewhere:
 //
@@ -65,6 +65,9 @@ var (
 	// Rehearsals describes each clone of a rehearsal by NAMESPACE/NAME of its PVC, from before the clone is created
 	// until volume end-rehearsal has removed everything.
 	Rehearsals = Table[Rehearsal]{Object: v1alpha1.RehearsalsObject}
+	// Journal has the last rehearsals and failovers, by KIND/NAMESPACE/ID. Each of those commands adds to it when it
+	// ends, in the clusters that it has worked with. Nothing but reports depends on it.
+	Journal = Table[Operation]{Object: v1alpha1.JournalObject}
 	// Deletions has the ID of each copy that volume resync, unprotect or prune is about to delete permanently, by the
 	// name of the image.
 	Deletions = Table[string]{Object: v1alpha1.DeletionsObject}
