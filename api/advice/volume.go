@@ -12,10 +12,13 @@ func Volume(args ...string) Command {
 	return Command{text: strings.Join(words, " "), place: inBoth, isPlain: true}
 }
 
-// DeleteNamespace returns the command that deletes a namespace in the cluster of a context.
-func DeleteNamespace(context, namespace string) Command {
-	text := "kubectl " + quote("--context="+context) + " delete namespace " + quote(namespace)
-	return Command{text: text, place: inBoth, isPlain: plainValue.MatchString(namespace)}
+// DeleteNamespace returns the command that deletes namespaces in the cluster of a context.
+func DeleteNamespace(context string, namespaces ...string) Command {
+	words, isPlain := []string{"kubectl", quote("--context=" + context), "delete", "namespace"}, true
+	for _, namespace := range namespaces {
+		words, isPlain = append(words, quote(namespace)), isPlain && plainValue.MatchString(namespace)
+	}
+	return Command{text: strings.Join(words, " "), place: inBoth, isPlain: isPlain}
 }
 
 // Replace returns the command with another value in place of one of its arguments, or of the end of one. Neither value

@@ -157,6 +157,16 @@ func RunRehearse(c *Command) error {
 	return c.Keep(rehearse.Start(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), "trial"))
 }
 
+// RehearseAll is volume rehearse east west -A.
+func RehearseAll(c *Command) error {
+	return c.Keep(rehearse.Start(c.T.Context(), c.Everywhere().Options, c.East.Cluster(c), c.West.Cluster(c), ""))
+}
+
+// EndAllRehearsals is volume end-rehearsal west -A.
+func EndAllRehearsals(c *Command) error {
+	return c.Keep(rehearse.End(c.T.Context(), c.Everywhere().Options, c.West.Cluster(c)))
+}
+
 // EndRehearsal ends the rehearsal in west's namespace trial.
 func EndRehearsal(c *Command) error {
 	c.Namespace = "trial"

@@ -1,6 +1,7 @@
 package drtest
 
 import (
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -39,11 +40,15 @@ func (s *Site) RequireRehearsed(want Content, about string) {
 	RequireData(s.T, padded, got, about)
 }
 
-// RehearsedImage returns the image that a pod gets for a PVC of the rehearsal.
+// RehearsedImage returns the image that a pod gets for a PVC of the rehearsal in the namespace trial, or for
+// NAMESPACE/NAME.
 func (s *Site) RehearsedImage(name string) string {
 	s.T.Helper()
+	if !strings.Contains(name, "/") {
+		name = "trial/" + name
+	}
 	pv := &corev1.PersistentVolume{}
-	pv.Name = Get(s, ClaimNamed("trial/"+name)).Spec.VolumeName
+	pv.Name = Get(s, ClaimNamed(name)).Spec.VolumeName
 	h, isKnown := volume.HandleOf(Get(s, pv))
 	require.True(s.T, isKnown)
 	record, err := s.Pool().CSIRecord(s.T.Context(), h)

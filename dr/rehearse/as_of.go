@@ -5,9 +5,11 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
@@ -32,19 +34,26 @@ import (
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
 // StartAsOf is like Start, but gives each PVC the data of the volume's newest recovery point at or before a time. It
-// only needs the name of the first cluster. If a selected volume has no such point, it doesn't change anything.
+// only needs the name of the first cluster. If a selected volume has no such point, its namespace isn't rehearsed.
 func StartAsOf(
 	ctx context.Context, o run.Options, from string, to volume.Cluster, into string, wish state.Wish,
 ) run.Report {
+	defer journal.Begin(ctx, &o, records.RehearsalKind, from, to.Name)()
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
-		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
-		volumes, err := findInOneCluster(ctx, r, from, to)
-		if err != nil {
-			return err
+		s := newSite(r, to, into)
+		if !s.begin(findInOneCluster(ctx, r, from, to)) {
+			return nil
 		}
 		wish.Announce(r)
-		rehearsal := &pointRehearser{Runner: r, into: into, plan: &namespacePlan{}, cluster: to, wish: wish}
-		run.Steps(ctx, r, volumes, rehearsal.steps())
+		read := run.Step[*rehearsedVolume]{Name: "read", All: s.readTarget}
+		lock := run.LockAvailable(r, volume.Destinations[*rehearsedVolume])
+		s.together(ctx, read)
+		s.apart(ctx, (*rehearser).namespaceSteps)
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.settleDoubts})
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "lock", All: lock})
+		// With the lock, this sees the PVCs of a run that has just finished.
+		s.together(ctx, read)
+		s.finish(ctx, func(n *rehearser) []run.Step[*rehearsedVolume] { return (&pointRehearser{n, wish}).steps() })
 		return nil
 	})
 }
@@ -71,7 +80,7 @@ func chooseStates(ctx context.Context, volumes []*rehearsedVolume, wish state.Wi
 // findInOneCluster returns the selected volumes that the second cluster knows as protected, including released ones.
 func findInOneCluster(
 	ctx context.Context, r *run.Runner, from string, to volume.Cluster,
-) ([]*rehearsedVolume, error) {
+) ([]*volume.Volume, error) {
 	cluster := observe.ReadInventory(ctx, to, r.Namespace)
 	if cluster.Err != nil {
 		return nil, cluster.Err
@@ -81,12 +90,12 @@ func findInOneCluster(
 	if err := run.CheckNames(r, found, volume.IsProtected); err != nil {
 		return nil, err
 	}
-	var volumes []*rehearsedVolume
+	var volumes []*volume.Volume
 	var errs []error
 	for _, v := range found {
 		switch v.Protection {
 		case volume.Protected:
-			volumes = append(volumes, &rehearsedVolume{Volume: v})
+			volumes = append(volumes, v)
 			errs = append(errs, volume.FailureOf(v, observe.PlanMissingObjects(ctx, v.Pair, "")))
 		case volume.Undecided:
 			errs = append(errs, volume.FailureOf(v, v.Reason))
@@ -102,18 +111,21 @@ func findInOneCluster(
 }
 
 type pointRehearser struct {
-	rehearser
+	*rehearser
 
-	// cluster has the points.
-	cluster volume.Cluster
-	wish    state.Wish
+	wish state.Wish
+}
+
+func (r rehearser) namespaceSteps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
+		{Name: "check the namespace", All: r.checkTarget},
+		{Name: "check the namespace", All: r.checkNamespace},
+	}
 }
 
 func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
 	return []run.Step[*rehearsedVolume]{
-		{Name: "check the namespace", All: r.readAndCheckNamespace},
-		{Name: "lock", All: run.LockAvailable(r.Runner, volume.Destinations[*rehearsedVolume])},
-		{Name: "read", All: r.readTarget},
+		{Name: "read", All: r.checkTarget},
 		{Name: "choose the points", All: r.choosePoints},
 		{Name: "check", Each: r.checkObjects},
 		{Name: "warn", All: r.warnOfPoints},
@@ -122,19 +134,6 @@ func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
 		{Name: "clone", Each: r.clonePoint, When: (*rehearsedVolume).needsClone},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
-}
-
-func (r *pointRehearser) readAndCheckNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
-	if err := r.readTarget(ctx, volumes); err != nil {
-		return err
-	}
-	return r.checkNamespace(ctx, volumes)
-}
-
-// readTarget runs again with the lock, so that it sees the PVCs of a run that has just finished.
-func (r *pointRehearser) readTarget(ctx context.Context, volumes []*rehearsedVolume) error {
-	r.target = observe.ReadInventory(ctx, r.cluster, r.into)
-	return r.checkTarget(ctx, volumes[0].To.Cluster)
 }
 
 // choosePoints gives each PVC one point, and skips the other volumes that have had the PVC's name.
@@ -205,7 +204,7 @@ func (r *pointRehearser) warnOfPoints(ctx context.Context, volumes []*rehearsedV
 		r.Warn("the recovery points of %s and %s are %s apart, so the data of the volumes may not fit together.",
 			oldest.Label, newest.Label, gap)
 	case slices.ContainsFunc(volumes, isWithoutSet):
-		r.Warn("these recovery points aren't from a set, so the data of the volumes may not fit together.")
+		r.warnOfData("these recovery points aren't from a set, so the data of the volumes may not fit together.")
 	}
 	risk.WarnOfPartialGroups(ctx, r.Runner, volume.Destinations(volumes))
 	return nil

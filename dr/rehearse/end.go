@@ -3,12 +3,12 @@ package rehearse
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -30,8 +30,11 @@ import (
 //	delete the clone      The clone, the CSI driver's record and our own record are gone, in that order. With the
 //	                      clone, Ceph removes the snapshot that it has kept for it.
 
-// End removes the volumes of the rehearsal in the selected namespace, after the user has agreed. It leaves the
-// namespace itself.
+// maxNamed is the number of PVCs up to which the question about several rehearsals lists them.
+const maxNamed = 10
+
+// End removes the volumes of the rehearsal in the selected namespace, or in all namespaces, after the user has agreed.
+// It leaves the namespaces themselves.
 func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		c := cleanup{r}
@@ -43,19 +46,43 @@ func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report 
 		if err != nil {
 			return err
 		}
-		if len(volumes) == 0 {
-			r.Announce("Namespace %s in %s has no rehearsal. To list all rehearsals, run volume status -A.",
-				r.Namespace, cluster.Name)
-		}
 		run.Steps(ctx, r, volumes, c.steps())
 		if r.Report().Err() == nil {
-			c.explainNamespace(ctx, inventory)
+			c.conclude(ctx, inventory, volumes)
 		}
 		return nil
 	})
 }
 
 type cleanup struct{ *run.Runner }
+
+func (c cleanup) conclude(ctx context.Context, cluster *volume.Inventory, volumes []*rehearsedVolume) {
+	c.FlushProgress()
+	namespaces := namespacesOf(volumes)
+	switch {
+	case len(volumes) == 0 && c.Namespace == "":
+		c.Announce("%s has no rehearsal, so nothing was changed.", cluster.Name)
+	case len(volumes) == 0:
+		c.Announce("Namespace %s in %s has no rehearsal. To list all rehearsals, run volume status -A.",
+			c.Namespace, cluster.Name)
+		namespaces = []string{c.Namespace}
+	case !c.DryRun:
+		c.Announce("The rehearsal has ended. The command has removed %s from %s in %s.", count(len(volumes), "PVC"),
+			describeNamespaces(namespaces), cluster.Name)
+	}
+	c.explainNamespaces(ctx, cluster, namespaces)
+}
+
+func namespacesOf(volumes []*rehearsedVolume) []string {
+	return slices.Sorted(maps.Keys(byNamespace(volumes)))
+}
+
+func describeNamespaces(names []string) string {
+	if len(names) == 1 {
+		return "namespace " + names[0]
+	}
+	return count(len(names), "namespace")
+}
 
 func (c cleanup) steps() []run.Step[*rehearsedVolume] {
 	return []run.Step[*rehearsedVolume]{
@@ -77,12 +104,12 @@ func (c cleanup) findVolumes(ctx context.Context, cluster *volume.Inventory) ([]
 			return nil, err
 		}
 		for key := range stored {
-			if key.Namespace != c.Namespace {
+			if c.Namespace != "" && key.Namespace != c.Namespace {
 				continue
 			}
 			s := throwawaySide(cluster, pool.Location, key)
 			v := &volume.Volume{From: cluster.EmptySide(), To: s, Protection: volume.Exempt}
-			v.Identify(key, key.Name)
+			v.Identify(key, c.Label(key))
 			volumes = append(volumes, &rehearsedVolume{Volume: v, throwaway: s})
 		}
 	}
@@ -124,9 +151,15 @@ func (c cleanup) showAndConfirm(_ context.Context, volumes []*rehearsedVolume) e
 	for _, v := range volumes {
 		names = append(names, v.Label)
 	}
-	return c.RequireConfirmation(fmt.Sprintf("Delete the rehearsal's PVCs (%s) from namespace %s in %s, along with "+
-		"everything that was written to them?",
-		strings.Join(names, ", "), c.Namespace, volumes[0].throwaway.Cluster.Name))
+	namespaces := namespacesOf(volumes)
+	what := fmt.Sprintf("the rehearsal's PVCs (%s) from %s", strings.Join(names, ", "), describeNamespaces(namespaces))
+	if len(namespaces) > 1 && len(names) > maxNamed {
+		// Some of them can be a colleague's, so the question names them all.
+		what = fmt.Sprintf("the %d PVCs of the rehearsals from the namespaces %s", len(names),
+			strings.Join(namespaces, ", "))
+	}
+	return c.RequireConfirmation(fmt.Sprintf("Delete %s in %s, along with everything that was written to them?", what,
+		volumes[0].throwaway.Cluster.Name))
 }
 
 func (c cleanup) deleteObjects(ctx context.Context, v *rehearsedVolume) error {
@@ -166,11 +199,4 @@ func (c cleanup) deleteClone(ctx context.Context, v *rehearsedVolume) error {
 	}
 	c.Conclude(v, "removed")
 	return nil
-}
-
-// wayBack says how to remove an interrupted rehearsal.
-func wayBack(cluster, namespace string) run.WayBack {
-	return run.WayBack{
-		Text: "To go back, run", Commands: []advice.Command{advice.Volume("end-rehearsal", cluster, "-n", namespace)},
-	}
 }

@@ -2,12 +2,14 @@ package rehearse
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -22,7 +24,8 @@ import (
 // policy would also cut off whatever else runs there.
 
 const (
-	policyName = "no-egress"
+	namespaceSuffix = "-rehearsal"
+	policyName      = "no-egress"
 	// policyPage shows the policies of a rehearsal.
 	policyPage = advice.Docs + "use/failover.md#the-namespace-of-a-rehearsal"
 )
@@ -49,8 +52,51 @@ func newPolicy(namespace string) *networkingv1.NetworkPolicy {
 	}
 }
 
-// checkNamespace fills in the plan, and refuses all volumes if the namespace won't be isolated and the user doesn't
-// accept that. It can ask a question, so the command must not hold a lock for which a failover would wait.
+// NamespaceFor returns the namespace in which a namespace is rehearsed, unless the user chooses one. A name that has to
+// be shortened ends with a hash instead of the suffix, so it can't be that of a shorter namespace.
+func NamespaceFor(source string) string {
+	if name := source + namespaceSuffix; len(name) <= validation.DNS1123LabelMaxLength {
+		return name
+	}
+	sum := sha256.Sum256([]byte(source))
+	end := fmt.Sprintf("%s-%x", namespaceSuffix, sum[:8])
+	return source[:validation.DNS1123LabelMaxLength-len(end)] + end
+}
+
+// checkIsOurs refuses a namespace that the user hasn't chosen, unless it is new or was created for this rehearsal.
+func (r rehearser) checkIsOurs(ctx context.Context, pool *volume.Side) error {
+	namespace, err := r.target.Namespace(ctx, r.into)
+	if err != nil {
+		return err
+	}
+	remedy := fmt.Sprintf("Rehearse namespace %[1]s on its own with -n %[1]s, and choose a namespace with --into",
+		r.source)
+	if namespace.Name != "" && !isOwn(namespace) {
+		return obstacle.Refuse("%s already has a namespace %s, which volume rehearse hasn't created. %s", r.target.Name,
+			r.into, remedy)
+	}
+	stored, err := rehearsalRecords(ctx, pool)
+	for key, record := range stored {
+		if key.Namespace == r.into && record.Source != r.source {
+			return obstacle.Refuse("namespace %s in %s has the rehearsal of another namespace. %s", r.into,
+				r.target.Name, remedy)
+		}
+	}
+	return err
+}
+
+// settleDoubts refuses the volumes whose namespace won't be isolated, unless the user accepts that. It can ask a
+// question, so the command must not hold a lock for which a failover would wait.
+func (s *site) settleDoubts(_ context.Context, volumes []*rehearsedVolume) error {
+	action := "rehearse with these volumes"
+	if !s.isWhole() {
+		action += " in namespace " + s.namespaces[0].into
+	}
+	run.SettleDoubts(s.Runner, volumes, action)
+	return nil
+}
+
+// checkNamespace fills in the plan, and gives all volumes a doubt if the namespace won't be isolated.
 func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
 	if r.isNamespaceMissing(ctx) {
 		*r.plan = namespacePlan{needsNamespace: true, needsPolicy: true}
@@ -79,7 +125,6 @@ func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolum
 		for _, v := range volumes {
 			v.AddDoubt(doubt)
 		}
-		run.SettleDoubts(r.Runner, volumes, "rehearse with these volumes in namespace "+r.into)
 	}
 	return nil
 }
@@ -116,8 +161,13 @@ func (r rehearser) describeDoubt(found isolation, listErr error) volume.Doubt {
 func (r rehearser) createNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
 	s := volumes[0].throwaway
 	cluster, owner := s.Cluster, client.FieldOwner(v1alpha1.Manager)
+	namespace, policy := "the namespace "+r.into, "the NetworkPolicy "+r.into+"/"+policyName
+	if r.IsSummedUp() {
+		// The same write of all namespaces shares a line.
+		namespace, policy = "the namespace of the rehearsal", "its NetworkPolicy"
+	}
 	if r.plan.needsNamespace {
-		err := r.Change(ctx, s, "create the namespace "+r.into, func() error {
+		err := r.Change(ctx, s, "create "+namespace, func() error {
 			return cluster.Client.Create(ctx, newNamespace(r.into), owner)
 		})
 		if apierrors.IsAlreadyExists(err) {
@@ -131,15 +181,19 @@ func (r rehearser) createNamespace(ctx context.Context, volumes []*rehearsedVolu
 	if !r.plan.needsPolicy {
 		return nil
 	}
-	err := r.Change(ctx, s, "create the NetworkPolicy "+r.into+"/"+policyName, func() error {
+	err := r.Change(ctx, s, "create "+policy, func() error {
 		return client.IgnoreAlreadyExists(cluster.Client.Create(ctx, newPolicy(r.into), owner))
 	})
 	if err != nil {
 		return err
 	}
 	if r.plan.needsNamespace && !r.DryRun {
-		r.Announce("If the network plugin of %s enforces NetworkPolicies, the pods of namespace %s can't open any "+
-			"connection, not even to each other or to DNS. To allow those, see %s", cluster.Name, r.into, policyPage)
+		where := "namespace " + r.into
+		if r.isWhole() {
+			where = "the new namespaces"
+		}
+		r.Inform("If the network plugin of %s enforces NetworkPolicies, the pods of %s can't open any connection, "+
+			"not even to each other or to DNS. To allow those, see %s", cluster.Name, where, policyPage)
 	}
 	return nil
 }
@@ -152,15 +206,22 @@ func (r rehearser) checkInNewNamespace(ctx context.Context, v *rehearsedVolume) 
 	return v.throwaway.CheckClaimable(ctx)
 }
 
-// explainNamespace says how to delete a namespace that volume rehearse has created. end-rehearsal doesn't delete it,
-// because it holds the user's application.
-func (c cleanup) explainNamespace(ctx context.Context, cluster *volume.Inventory) {
-	// If the user may not list namespaces, there is no advice.
-	namespace, _ := cluster.Namespace(ctx, c.Namespace)
-	if !isOwn(namespace) || namespace.DeletionTimestamp != nil {
+// explainNamespaces says how to delete those of the namespaces that volume rehearse has created. end-rehearsal doesn't
+// delete them, because they hold the user's applications.
+func (c cleanup) explainNamespaces(ctx context.Context, cluster *volume.Inventory, names []string) {
+	own := volume.Filter(names, func(name string) bool {
+		// If the user may not list namespaces, there is no advice.
+		namespace, _ := cluster.Namespace(ctx, name)
+		return isOwn(namespace) && namespace.DeletionTimestamp == nil
+	})
+	if len(own) == 0 {
 		return
 	}
 	text := fmt.Sprintf("Namespace %s, which volume rehearse has created, stays in %s and can be used for another "+
-		"rehearsal. To delete it with everything in it, run", c.Namespace, cluster.Name)
-	c.Advise(text, advice.DeleteNamespace(cluster.Name, c.Namespace))
+		"rehearsal. To delete it with everything in it, run", own[0], cluster.Name)
+	if len(own) > 1 {
+		text = fmt.Sprintf("The %d namespaces that volume rehearse has created stay in %s, and can be used for "+
+			"another rehearsal. To delete them with everything in them, run", len(own), cluster.Name)
+	}
+	c.Advise(text, advice.DeleteNamespace(cluster.Name, own...))
 }

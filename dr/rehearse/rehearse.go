@@ -5,12 +5,14 @@ package rehearse
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -40,43 +42,39 @@ import (
 //	clone                  The record, and perhaps a clone that hasn't been checked. The next run replaces that clone.
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
-// Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs.
-// It is created if it doesn't exist. The selection has to be limited to one namespace. The two snapshots of a
-// consistency group are sets, so its clones are from one instant.
+// Start creates a throwaway PVC in the second cluster for each selected volume. into is the namespace for those PVCs,
+// and is created if it doesn't exist. If it is empty, which it has to be if the selection covers all namespaces, each
+// namespace gets the one that NamespaceFor returns. The two snapshots of a consistency group are sets, so its clones
+// are from one instant.
 func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into string) run.Report {
+	defer journal.Begin(ctx, &o, records.RehearsalKind, from.Name, to.Name)()
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
-		r.LocksBriefly, r.WayBack = true, wayBack(to.Name, into)
+		s := newSite(r, to, into)
 		selected, err := run.FindPairs(ctx, r, from, to, "", volume.IsProtected)
-		if err != nil {
-			return err
-		}
-		rehearsal := rehearser{
-			Runner: r, into: into, target: observe.ReadInventory(ctx, to, into), plan: &namespacePlan{},
-		}
-		if err := rehearsal.checkTarget(ctx, selected[0].From.Cluster); err != nil {
-			return err
-		}
-		var volumes []*rehearsedVolume
-		for _, v := range selected {
-			volumes = append(volumes, &rehearsedVolume{Volume: v})
-		}
-		course := run.Begin(r, volumes)
-		if !course.Continue(ctx, rehearsal.selectionSteps()) {
+		if !s.begin(selected, err) {
 			return nil
 		}
-		course.Finish(ctx, rehearsal.steps())
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "read", All: s.readTarget})
+		s.apart(ctx, (*rehearser).readingSteps)
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "choose the volumes", All: s.choose})
+		s.apart(ctx, (*rehearser).checkingSteps)
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.settleDoubts})
+		s.finish(ctx, (*rehearser).cloningSteps)
 		return nil
 	})
 }
 
+// rehearser is the rehearsal of one namespace.
 type rehearser struct {
-	*run.Runner
+	*site
 
-	into string
-	// target is the standby cluster, with the PVCs of the rehearsal's namespace.
-	target *volume.Inventory
+	// source is the namespace of the protected PVCs, and into is that of the throwaway ones.
+	source, into string
+	volumes      []*rehearsedVolume
 	// plan is filled in by checkNamespace.
 	plan *namespacePlan
+	// isStopped is true if the namespace hasn't passed one of its steps.
+	isStopped bool
 }
 
 // rehearsedVolume is the rehearsal of one volume.
@@ -97,42 +95,43 @@ type rehearsedVolume struct {
 	set       time.Time
 	// point is the recovery point to clone. It is zero in a rehearsal with the newest data.
 	point records.Point
+	// isReady is true once the throwaway PVC exists.
+	isReady bool
 }
 
 func (v *rehearsedVolume) needsClone() bool { return !v.throwaway.HasPV() }
 
-func (r rehearser) steps() []run.Step[*rehearsedVolume] {
-	needsClone := (*rehearsedVolume).needsClone
-	lock := run.LockSources[*rehearsedVolume](r.Runner)
-	release := run.Unlock[*rehearsedVolume](r.Runner)
+func (r rehearser) readingSteps() []run.Step[*rehearsedVolume] {
 	return []run.Step[*rehearsedVolume]{
-		{Name: "check", Each: r.check},
-		{Name: "check the namespace", All: r.checkNamespace},
-		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
-		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
-		{Name: "create the namespace", All: r.createNamespace},
-		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
-		{Name: "lock", All: lock, When: needsClone},
-		{Name: "take a snapshot", All: r.snapshotAll, When: needsClone},
-		{Name: "unlock", All: release},
-		{Name: "wait for the snapshot", Each: r.checkFirst, When: needsClone, NeedsWrites: true},
-		{Name: "lock", All: lock, When: needsClone},
-		{Name: "take a snapshot", All: r.snapshotAll, When: needsClone},
-		{Name: "unlock", All: release},
-		{Name: "clone", Each: r.clone, When: needsClone},
-		{Name: "check the set", All: r.warnUnlessOneSet, When: needsClone, NeedsWrites: true},
-		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
-	}
-}
-
-func (r rehearser) selectionSteps() []run.Step[*rehearsedVolume] {
-	return []run.Step[*rehearsedVolume]{
+		{Name: "read", All: r.checkTarget},
 		{
 			Name: "read",
 			Each: func(ctx context.Context, v *rehearsedVolume) error { return observe.ReadPair(ctx, v.Pair) },
 		},
-		{Name: "choose the volumes", All: r.choose},
+	}
+}
+
+func (r rehearser) checkingSteps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
 		{Name: "choose the data", All: r.chooseData},
+		{Name: "check", Each: r.check},
+		{Name: "check the namespace", All: r.checkNamespace},
+	}
+}
+
+func (r rehearser) cloningSteps() []run.Step[*rehearsedVolume] {
+	needsClone := (*rehearsedVolume).needsClone
+	return []run.Step[*rehearsedVolume]{
+		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
+		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
+		{Name: "create the namespace", All: r.createNamespace},
+		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
+		{Name: "take a snapshot", All: r.snapshotWithLock, When: needsClone},
+		{Name: "wait for the snapshot", Each: r.checkFirst, When: needsClone, NeedsWrites: true},
+		{Name: "take a snapshot", All: r.snapshotWithLock, When: needsClone},
+		{Name: "clone", Each: r.clone, When: needsClone},
+		{Name: "check the set", All: r.warnUnlessOneSet, When: needsClone, NeedsWrites: true},
+		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
 }
 
@@ -152,31 +151,31 @@ func (r rehearser) chooseData(ctx context.Context, volumes []*rehearsedVolume) e
 }
 
 // checkTarget refuses a namespace in which a real failover needs the names of PVCs.
-func (r rehearser) checkTarget(ctx context.Context, source *volume.Inventory) error {
-	if r.target.Err != nil {
-		return r.target.Err
-	}
-	_, inUse := volume.ProtectedClaims(source, r.target)
+func (r rehearser) checkTarget(ctx context.Context, volumes []*rehearsedVolume) error {
+	_, inUse := volume.ProtectedClaims(volumes[0].From.Cluster, volumes[0].To.Cluster, r.target)
 	// If the user may not list namespaces, the labels aren't checked.
 	namespace, _ := r.target.Namespace(ctx, r.into)
-	if r.into == r.Namespace || inUse.Has(r.into) || pvc.AcceptsStandby(namespace) {
+	if r.into == r.source || inUse.Has(r.into) || pvc.AcceptsStandby(namespace) {
 		return obstacle.Refuse("namespace %s has protected volumes, or is labeled for them. Give --into a new name, "+
 			"and the command creates that namespace in %s", r.into, r.target.Name)
+	}
+	if r.chosenInto == "" {
+		return r.checkIsOurs(ctx, volumes[0].To)
 	}
 	return nil
 }
 
 // choose leaves out what a forced failover would leave out, and names it.
-func (r rehearser) choose(_ context.Context, volumes []*rehearsedVolume) error {
-	for _, v := range r.Volumes {
+func (s *site) choose(_ context.Context, volumes []*rehearsedVolume) error {
+	for _, v := range s.Volumes {
 		if v.LacksCopy() && v.From.HasClaim() {
 			v.MarkSkipped(v.Reason.Error())
-			r.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
+			s.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
 		}
 	}
 	for _, v := range volumes {
 		if v.Release = v.FindRelease(time.Now()); v.Release != nil {
-			r.Skip(v, "%s. %s", v.DescribeRelease(), v.DescribeRebind())
+			s.Skip(v, "%s. %s", v.DescribeRelease(), v.DescribeRebind())
 		}
 	}
 	if !slices.ContainsFunc(volumes, (*rehearsedVolume).IsActive) {
@@ -207,13 +206,13 @@ func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *
 	}
 	var isKnown bool
 	if v.record, isKnown = stored[key]; !isKnown {
-		v.record = records.Rehearsal{Source: r.Namespace, Began: time.Now().UTC().Truncate(time.Second)}
+		v.record = records.Rehearsal{Source: r.source, Began: time.Now().UTC().Truncate(time.Second)}
 	}
 	s := throwawaySide(r.target, v.To.Location, key)
 	s.Owner = v.Volume
 	v.throwaway = s
 	isNameTaken := r.target.Claims[key] != nil && !s.HasClaim()
-	isOfOtherRehearsal := v.record.Source != r.Namespace
+	isOfOtherRehearsal := v.record.Source != r.source
 	if isNameTaken || isOfOtherRehearsal {
 		return obstacle.Refuse("namespace %s in %s already has a PVC of this name, which a rehearsal never changes. "+
 			"Choose another namespace with --into", r.into, r.target.Name)
@@ -357,8 +356,13 @@ func (r rehearser) writeObjects(ctx context.Context, v *rehearsedVolume) error {
 		v.DataTime = &rbd.DataTime{Time: v.record.Data}
 		r.warnOfDamage(ctx, v)
 	}
-	r.Say(v, "PVC %s/%s in %s has the data as of %s", r.into, s.Claim.Name, s.Cluster.Name, v.DataTime)
-	v.Conclusion = "ready for the rehearsal"
+	note := fmt.Sprintf("PVC %s/%s in %s has the data as of %s", r.into, s.Claim.Name, s.Cluster.Name, v.DataTime)
+	if r.isWhole() && !r.Verbose {
+		v.Notes = append(v.Notes, note)
+	} else {
+		r.Say(v, "%s", note)
+	}
+	v.Conclusion, v.isReady = "ready for the rehearsal", true
 	return nil
 }
 

@@ -19,7 +19,7 @@ import (
 
 // snapshotAll takes a mirror snapshot of each volume. It refuses them instead of waiting for a node, because waiting
 // with the lock would hold up a failover.
-func (r rehearser) snapshotAll(ctx context.Context, volumes []*rehearsedVolume) error {
+func (s *site) snapshotAll(ctx context.Context, volumes []*rehearsedVolume) error {
 	refuseToWait := func(err error) error {
 		if obstacle.IsPending(err) {
 			return obstacle.Refuse("%v. Run this command again when it is", err)
@@ -29,7 +29,7 @@ func (r rehearser) snapshotAll(ctx context.Context, volumes []*rehearsedVolume) 
 	sides := volume.Sources(volumes)
 	if !volumes[0].isInGroup || len(sides) == 1 || checkCanTakeSet(ctx, sides) != nil {
 		return volume.ForEach(volumes, func(v *rehearsedVolume) error {
-			err := change.SnapshotWhileInUse(ctx, r.Runner, v.Volume)
+			err := change.SnapshotWhileInUse(ctx, s.Runner, v.Volume)
 			v.snapshots = append(v.snapshots, v.From.Image.Newest())
 			return refuseToWait(err)
 		})
@@ -37,13 +37,13 @@ func (r rehearser) snapshotAll(ctx context.Context, volumes []*rehearsedVolume) 
 	if _, err := observe.CheckNodesReady(ctx, sides[0], sides[1:]...); err != nil {
 		return refuseToWait(err)
 	}
-	if err := volume.ForEach(sides, func(s *volume.Side) error { return observe.Refresh(ctx, s) }); err != nil {
+	if err := volume.ForEach(sides, func(m *volume.Side) error { return observe.Refresh(ctx, m) }); err != nil {
 		return err
 	}
-	taken, err := change.TakeSet(ctx, r.Runner, sides, 0)
+	taken, err := change.TakeSet(ctx, s.Runner, sides, 0)
 	for i, v := range volumes {
 		snapshot := v.From.Image.Newest()
-		if err == nil && !r.DryRun {
+		if err == nil && !s.DryRun {
 			snapshot = rbd.Snapshot{ID: taken.Snapshots[i], Timestamp: taken.Set.Format(time.ANSIC)}
 		}
 		v.snapshots = append(v.snapshots, snapshot)
@@ -77,7 +77,8 @@ func setIn(s *volume.Side, snapshot rbd.Snapshot) time.Time {
 func (r rehearser) warnUnlessOneSet(ctx context.Context, volumes []*rehearsedVolume) error {
 	isOfOtherSet := func(v *rehearsedVolume) bool { return v.set.IsZero() || !v.set.Equal(volumes[0].set) }
 	if volumes[0].isInGroup && len(volumes) > 1 && slices.ContainsFunc(volumes, isOfOtherSet) {
-		r.Warn("the clones aren't known to be from one set, so their data may not fit together (%s).", group.Page)
+		r.warnOfData("the clones aren't known to be from one set, so their data may not fit together (" +
+			group.Page + ").")
 	}
 	risk.WarnOfPartialGroups(ctx, r.Runner, volume.Destinations(volumes))
 	return nil

@@ -16,24 +16,27 @@ import (
 func endRehearsalCommand() *cobra.Command {
 	var o volumeOptions
 	cmd := &cobra.Command{
-		Use:   "end-rehearsal CONTEXT -n NAMESPACE",
+		Use:   "end-rehearsal CONTEXT (-n NAMESPACE | -A)",
 		Short: "Delete the PVCs and clones of a rehearsal",
-		Long: "End the rehearsal in a namespace. After asking for confirmation, the command deletes the PVCs, " +
-			"PersistentVolumes and images that volume rehearse has created for that namespace, and nothing else. " +
-			"Stop the application first. The namespace stays, even if volume rehearse has created it, because it " +
-			"holds your application.\n" +
+		Long: "End the rehearsal in a namespace, or all rehearsals with -A. After asking for confirmation, the " +
+			"command deletes the PVCs, PersistentVolumes and images that volume rehearse has created, and nothing " +
+			"else. Stop the applications first. A namespace stays, even if volume rehearse has created it, because " +
+			"it holds your application.\n" +
 			"The command also works after an interrupted rehearsal, and after the namespace has been deleted.",
-		Example: "  " + output.Program + " volume end-rehearsal west -n shop-rehearsal",
+		Example: "  " + output.Program + " volume end-rehearsal west -n shop-rehearsal\n" +
+			"  " + output.Program + " volume end-rehearsal west -A",
 	}
 	o.AddTo(cmd)
 	cmd.Flags().StringVarP(&o.namespace, "namespace", "n", "", "namespace in which the rehearsal runs")
+	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "end the rehearsals in all namespaces")
 	o.CompleteFlag(cmd, "namespace", cluster.NamespaceNames)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	o.addRequestTimeout(cmd)
 	selection := func(args []string) (pvc.Selection, error) {
-		if len(args) != 1 || args[0] == "" || o.namespace == "" {
-			return pvc.Selection{}, errors.New("specify the context in which the rehearsal runs, and its " +
-				"namespace with -n")
+		hasOneSelection := (o.namespace != "") != o.allNamespaces
+		if len(args) != 1 || args[0] == "" || !hasOneSelection {
+			return pvc.Selection{}, errors.New("specify the context in which the rehearsal runs, and either its " +
+				"namespace with -n, or -A")
 		}
 		return pvc.Selection{Namespace: o.namespace}, nil
 	}
