@@ -126,6 +126,8 @@ type Report struct {
 	Volumes []VolumeStatus
 	// Undecided has the number of PVCs without a copy in each namespace about which nobody has decided.
 	Undecided map[string]int
+	// LastRehearsals says by namespace when the last rehearsal that this cluster has a record of was ready.
+	LastRehearsals map[string]time.Time
 	// PeerErr says why a pool of the other cluster couldn't be read.
 	PeerErr error
 	// Err has the other failures that don't concern a single volume.

@@ -98,6 +98,9 @@ var (
 	undecidedDesc = prometheus.NewDesc("rook_clusterset_volumes_undecided",
 		"Number of PVCs without a copy in a namespace that has no protected PVC, and hasn't opted out either.",
 		[]string{"namespace"}, nil)
+	rehearsedDesc = prometheus.NewDesc("rook_clusterset_rehearsal_timestamp_seconds",
+		"When volume rehearse last succeeded for a namespace. It is absent if this cluster has no record of that.",
+		[]string{"namespace"}, nil)
 	roundDesc = prometheus.NewDesc("rook_clusterset_agent_last_round_timestamp_seconds",
 		"When the volume agent last finished a round, or 0 before the first one.", []string{}, nil)
 	peerDesc = prometheus.NewDesc("rook_clusterset_agent_peer_up",
@@ -136,6 +139,9 @@ func (c *collector) Collect(metrics chan<- prometheus.Metric) {
 	gauge(peerDesc, asNumber(!ended.IsZero() && report.PeerErr == nil))
 	for namespace, count := range report.Undecided {
 		gauge(undecidedDesc, float64(count), namespace)
+	}
+	for namespace, at := range report.LastRehearsals {
+		gauge(rehearsedDesc, float64(at.Unix()), namespace)
 	}
 	notChecked := map[volume.Subject]float64{}
 	exhausted := sets.New[string]()

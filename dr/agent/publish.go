@@ -27,6 +27,7 @@ func (r *round) publish(ctx context.Context) Report {
 			report.Undecided[v.Key.Namespace]++
 		}
 	}
+	report.LastRehearsals, report.Err = r.readLastRehearsals(ctx)
 	for _, pool := range r.reading.Pools {
 		report.PeerErr = errors.Join(report.PeerErr, pool.PeerErr)
 		report.Err = errors.Join(report.Err, pool.Err, r.writeRecords(ctx, pool))

@@ -22,6 +22,9 @@ func (report *Report) notes(view View, h headline, now time.Time) []string {
 		}
 		notes = append(notes, UncopiedAdvice)
 	}
+	if note := report.DescribeLastRehearsals(); note != "" && (view.IsVerbose || !h.isDisaster) {
+		notes = append(notes, note)
+	}
 	for _, rehearsal := range report.Rehearsals {
 		notes = append(notes, rehearsal.Describe(now))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -24,6 +25,8 @@ type Report struct {
 	Volumes []Status
 	// Rehearsals are those that take their data from, or run in, the selected namespace.
 	Rehearsals []rehearse.Rehearsal
+	// Journal has the past rehearsals and failovers of the selected namespace.
+	Journal journal.Journal
 	// Discarded are the former images of the selected volumes that are still in the trash.
 	Discarded []Discarded
 	// OrphanedPoints are the recovery points of the selected namespace that belong to none of the volumes. They are
@@ -94,6 +97,7 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 	}
 
 	report.Rehearsals = rehearse.List(ctx, r, first, second)
+	report.Journal = journal.Read(ctx, r.Namespace, first, second)
 	readDiscarded(ctx, r, report, first, second)
 	remaining := assignPoints(readPoints(ctx, report, first, second), report.Volumes, r.Namespace)
 	if !o.IsNamed && !hasSelector(r) {

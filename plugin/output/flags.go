@@ -32,22 +32,30 @@ type Flags struct {
 	NoHeaders bool
 	// Verbose is for a command that adds a flag of this name.
 	Verbose bool
+	// own are the formats that the command prints itself.
+	own []string
 }
 
 // AddFlags adds the flags. A command without a default format prints text for people, which can have a table.
-func AddFlags(cmd *cobra.Command, format string) *Flags {
-	o := &Flags{}
-	cmd.Flags().StringVarP(&o.Format, "output", "o", format, "output format: "+strings.Join(formats, ", "))
-	CompleteFlag(cmd, "output", func() []string { return formats })
+// own are further formats, for which the command doesn't call Print.
+func AddFlags(cmd *cobra.Command, format string, own ...string) *Flags {
+	o := &Flags{own: own}
+	cmd.Flags().StringVarP(&o.Format, "output", "o", format, "output format: "+strings.Join(o.formats(), ", "))
+	CompleteFlag(cmd, "output", o.formats)
 	if format == "" {
 		cmd.Flags().BoolVar(&o.NoHeaders, "no-headers", false, "print only the rows of the table")
 	}
 	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if slices.Contains(own, o.Format) {
+			return nil
+		}
 		_, err := o.printer(false)
 		return err
 	}
 	return o
 }
+
+func (o *Flags) formats() []string { return slices.Concat(formats, o.own) }
 
 // AddFlagsWithoutTable adds the flag for a command that prints lines of text for people, or else an object for
 // programs. Such a command only calls Print if ForPeople is false, and doesn't pass a table.
@@ -88,7 +96,7 @@ func (o *Flags) printer(withNamespace bool) (printers.ResourcePrinter, error) {
 		printer.AllowMissingKeys(true)
 		return printer, nil
 	}
-	return nil, fmt.Errorf("--output is %q, but it must be one of %s", o.Format, strings.Join(formats, ", "))
+	return nil, fmt.Errorf("--output is %q, but it must be one of %s", o.Format, strings.Join(o.formats(), ", "))
 }
 
 // Print prints a table for people, or an object for programs. It returns true if more text for people can follow.

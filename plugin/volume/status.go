@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rehearse"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -36,6 +37,7 @@ func statusCommand() *cobra.Command {
 			"also shows the oldest and the newest recovery point of each volume, the age of each consistency " +
 			"group's newest set, the space in the pools and their trash, and what the other cluster's key can " +
 			"write. -o json has everything.\n" +
+			"With -o markdown, it prints a report for an auditor, which includes past rehearsals and failovers.\n" +
 			"It also lists each PVC that has no copy, on any storage, unless the PVC or its namespace has the label " +
 			v1alpha1.ProtectLabel + "=false. With -A, it sums those PVCs up by namespace. A volume is released if " +
 			"its PVC has been deleted in the cluster where it is primary.\n" +
@@ -48,7 +50,7 @@ func statusCommand() *cobra.Command {
 	o.addSelection(cmd)
 	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report copies that are older than this (default: three snapshot "+
 		"intervals)")
-	outputFlags := output.AddFlags(cmd, "")
+	outputFlags := output.AddFlags(cmd, "", markdownFormat)
 	cmd.Flags().BoolVar(&outputFlags.Verbose, "verbose", false,
 		"show all volumes and messages, and the details that don't need attention")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -75,6 +77,9 @@ func statusCommand() *cobra.Command {
 			// Exit code 1 is for volumes that were found.
 			return printAllButLast(cmd, err)
 		}
+		if outputFlags.Format == markdownFormat {
+			return PrintAudit(cmd.OutOrStdout(), args[:2], selection, report)
+		}
 		return PrintStatus(cmd.OutOrStdout(), outputFlags, selection.Namespace, report)
 	}
 	return cmd
@@ -86,6 +91,7 @@ type statusList struct {
 
 	Uncopied       []status.Uncopied    `json:"withoutCopy,omitempty"`
 	Rehearsals     []rehearse.Rehearsal `json:"rehearsals,omitempty"`
+	Journal        journal.Journal      `json:"journal,omitzero"`
 	Discarded      []status.Discarded   `json:"discarded,omitempty"`
 	OrphanedPoints []status.ImagePoints `json:"orphanedRecoveryPoints,omitempty"`
 	Rooms          []points.Room        `json:"roomForRecoveryPoints,omitempty"`
@@ -136,6 +142,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
 		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
 		Rooms: report.Rooms, Exposures: report.Exposures, Uncopied: status.SumUpUncopied(volumes),
+		Journal: report.Journal,
 	}
 	if _, err := outputFlags.Print(w, list, table, namespace == ""); err != nil {
 		return err
