@@ -62,6 +62,7 @@ func TestDowntime(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) { c.compare(t, results) })
 	}
 	measureDisasters(t, results)
+	measureCommands(t, results)
 	results.print()
 	if !t.Failed() {
 		require.True(t, results.Conclude(), "a limit was missed")
