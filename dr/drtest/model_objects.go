@@ -36,6 +36,16 @@ func (i *ModelImage) describeMap() rbd.ObjectMap {
 	return found
 }
 
+func (i *ModelImage) usage() (found rbd.Usage) {
+	for number, o := range i.Head {
+		if o != (ModelObject{}) {
+			found.Bytes += ObjectSize
+			found.Offsets = append(found.Offsets, int64(number)*ObjectSize)
+		}
+	}
+	return found
+}
+
 func (i *ModelImage) versions(snapshot uint64, first, limit int64) (rbd.Versions, error) {
 	objects, err := i.objectsAt(snapshot)
 	found := rbd.Versions{Sets: map[int64]string{}, End: int64(len(objects)), HasMap: i.mapState == rbd.ValidMap}

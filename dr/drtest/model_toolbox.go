@@ -294,7 +294,9 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		versions := map[string]string{}
 		for name, i := range s.Images {
 			if i.IsMirrored() {
-				versions[name] = Encode([]any{i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.Metadata, i.received})
+				versions[name] = Encode([]any{
+					i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.Metadata, i.received, i.copied,
+				})
 			}
 		}
 		return versions, nil
@@ -395,6 +397,11 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		return !slices.Equal(i.Head, i.Contents[args[0].(uint64)]), nil
 	case "free_space":
 		return rbd.Space{DataPool: "pool", Available: s.Available}, nil
+	case "restore_progress":
+		// A restore of the model takes no time.
+		return [2]int64{}, nil
+	case "usage":
+		return i.usage(), nil
 	case "object_map":
 		return i.describeMap(), nil
 	case "object_versions":

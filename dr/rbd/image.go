@@ -90,16 +90,13 @@ const (
 	BothDemoted = "up+unknown"
 )
 
-// String returns the state and the description for use in a message. Apart from the progress, it omits the statistics
-// in the description, which change all the time.
+// String returns the state and the description for use in a message. It omits the statistics in the description,
+// which change all the time.
 func (r Report) String() string {
 	if r.State == "" {
 		return "nothing"
 	}
 	text, _, _ := strings.Cut(r.Description, ", {")
-	if percent := r.Statistics().Percent; percent > 0 {
-		text += fmt.Sprintf(", %d%%", percent)
-	}
 	if strings.HasSuffix(r.State, "+"+text) {
 		// The description only repeats the state.
 		return r.State
@@ -111,8 +108,6 @@ func (r Report) String() string {
 type Statistics struct {
 	// DataTime is the Unix time, in seconds, at which the primary took the newest snapshot that was copied in full.
 	DataTime int64 `json:"local_snapshot_timestamp"`
-	// Percent is the progress of the current transfer.
-	Percent int `json:"syncing_percent"`
 	// State is "idle" between two transfers.
 	State string `json:"replay_state"`
 }

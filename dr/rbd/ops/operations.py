@@ -9,7 +9,8 @@ the sudden end of this process, for example because its pod is deleted. If only 
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
 from ops import (clones, failover, fallbacks, fencing, images, mapping, mirror_status, mirroring, objects, omaps,
-                 peer_keys, pools, preflight, removal, restore, restrictions, sets, transport, undeletion, verify)
+                 peer_keys, pools, preflight, progress, removal, restore, restrictions, sets, transport, undeletion,
+                 verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -36,6 +37,8 @@ OPERATIONS = {function.__name__: function for function in (
     removal.remove_image, removal.delete_copy, removal.trash,
 
     objects.changed,
+
+    progress.usage, progress.restore_progress,
 
     verify.object_map, verify.object_versions, verify.checksums, verify.block_sums, verify.holes, verify.rolled_back,
     verify.rewrite,

@@ -11,11 +11,11 @@ import zlib
 import rbd
 
 from ops import connection
-from ops.execution import in_turns
 from ops.failover import SAVED_KEY, saved
 from ops.images import metadata_value, mirror_snapshots, set_metadata
 from ops.mirroring import take_snapshot
 from ops.objects import HEAD, ObjectMap, object_set_size, objects_changed_since, possible_objects, scan_objects
+from ops.progress import restore_in_turns
 
 # note_differences writes this metadata key of the saved image.
 DIFFERENCES_KEY = "rook-clusterset.io/differing-sets"
@@ -189,7 +189,8 @@ def restore(pool, name, source_name):
             sets = decode_numbers(note)
         else:
             sets = sets_to_compare(pool, image, source, 0, point["parentSnapshot"] if point else record["snapshot"])
-        in_turns(offsets_of(image, sets), lambda offset: write_piece(image, source, offset, may_deallocate=not point))
+        restore_in_turns(pool, name, offsets_of(image, sets), piece_size(image),
+                         lambda offset: write_piece(image, source, offset, may_deallocate=not point))
         image.flush()
         if point:
             return
