@@ -199,6 +199,8 @@ func rewrite(ctx context.Context, r *run.Runner, d *delivery) error {
 // rbd-mirror that hasn't noticed the promotion holds its lock.
 func writeSaved(ctx context.Context, r *run.Runner, d *delivery, saved *rbd.Saved) error {
 	var err error
+	r.ShowRestore(d.Side)
+	defer func() { r.EndWork(d.Side, err == nil) }()
 	if saved.Point == nil {
 		err = r.Change(ctx, d.Side, "write the saved data back",
 			func() error { return d.Pool().Restore(ctx, d.OpenName(), rbd.SavedName(d.ImageName)) })

@@ -96,6 +96,7 @@ func (p protector) steps() []run.Step[*task] {
 	needsOnlyClaim := func(t *task) bool { return t.onlyClaim }
 	isMirrored := func(t *task) bool { return !t.onlyClaim }
 	isClone := func(t *task) bool { return t.needsFlatten }
+	checkCopy := run.ShowingFirstCopy(p.Runner, p.checkCopy)
 	return []run.Step[*task]{
 		{Name: "plan the objects", Each: p.planObjects, IsIndependent: true},
 		{Name: "lock", All: run.LockAvailable(p.Runner, volume.BothSides[*task]), IsIndependent: true},
@@ -113,7 +114,7 @@ func (p protector) steps() []run.Step[*task] {
 		{Name: "start mirroring", Each: p.startMirroring, When: isMirrored, IsIndependent: true},
 		{Name: "pass on the interval", Each: p.passOnInterval, When: isMirrored, IsIndependent: true},
 		{Name: "schedule snapshots", Each: p.schedule, When: isMirrored, IsIndependent: true},
-		{Name: "wait for the copy", Each: p.checkCopy, When: isMirrored, NeedsWrites: true, IsIndependent: true},
+		{Name: "wait for the copy", Each: checkCopy, When: isMirrored, NeedsWrites: true, IsIndependent: true},
 		{Name: "write the objects", Each: p.writePeerObjects, When: isMirrored, IsIndependent: true},
 	}
 }

@@ -82,6 +82,7 @@ type resyncer struct {
 
 func (r resyncer) steps() []run.Step[*task] {
 	hasDiverged := func(t *task) bool { return t.discardedID != "" }
+	checkCopy := run.ShowingFirstCopy(r.Runner, r.checkCopy)
 	return []run.Step[*task]{
 		{Name: "lock", All: run.LockBothSides[*task](r.Runner)},
 		{Name: "read", Each: r.read},
@@ -96,7 +97,7 @@ func (r resyncer) steps() []run.Step[*task] {
 		{Name: "discard", Each: r.discard, When: hasDiverged},
 		{Name: "delete the image", Each: r.deleteImage, When: hasDiverged},
 		{Name: "take a snapshot", Each: r.snapshot, NeedsWrites: true},
-		{Name: "wait for the copy", Each: r.checkCopy, NeedsWrites: true, IsIndependent: true},
+		{Name: "wait for the copy", Each: checkCopy, NeedsWrites: true, IsIndependent: true},
 		{Name: "clear the records", Each: r.clearRecords, NeedsWrites: true, IsIndependent: true},
 	}
 }

@@ -34,6 +34,8 @@ type Runner struct {
 
 	// summary is nil unless there are so many volumes that their progress is summed up.
 	summary *summary
+	// meter is nil without a Display.
+	meter *meter
 	// locks is nil until the command has locked its volumes.
 	locks *heldLocks
 	// LockOnDemand is only set for the volume agent. It locks a volume just before the first write. Work on
@@ -60,8 +62,9 @@ type Runner struct {
 func (o Options) Run(ctx context.Context, command func(context.Context, *Runner) error) Report {
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	r := &Runner{Options: o, abort: abort}
+	r := &Runner{Options: o, abort: abort, meter: startMeter(ctx, o.Display)}
 	r.RecordError(command(ctx, r))
+	r.meter.close()
 	// A cancelled step only reports the cancellation, so add its cause, such as a lost lock.
 	if err, cause := r.Report().Err(), context.Cause(ctx); err != nil && cause != nil && !errors.Is(err, cause) {
 		r.RecordError(cause)
@@ -163,6 +166,8 @@ type Options struct {
 	Print func(line string)
 	// PrintWarning shows a warning. It has to be safe for concurrent use. If it is nil, Print shows the warnings too.
 	PrintWarning func(advice.Warning)
+	// Display shows how far long work has come. If it is nil, that isn't measured.
+	Display Display
 	// Confirm asks the user a question, and returns an error unless the answer is yes.
 	Confirm func(question string) error
 	// Ask asks the user a question that --yes doesn't answer. It returns an error if nobody can be asked.

@@ -50,28 +50,23 @@ type comparer struct {
 	// maxRate limits the bytes per second that each cluster reads. Zero means no limit.
 	maxRate int64
 	slots   *semaphore.Weighted
-	meter   *meter
+	pacer   *pacer
 }
 
 // CompareCopies compares the copy of each volume with its original, and records the result in both clusters. A copy
 // that differs is not an error: check Task.Differs afterwards. A volume fails if it couldn't be compared in full.
 // maxRate limits the bytes per second that each cluster reads, unless it is zero.
 func CompareCopies[V Item](ctx context.Context, r *run.Runner, volumes []V, maxRate int64) error {
-	var earlier, total int64
 	for _, item := range volumes {
 		t := item.GetTask()
-		earlier += t.start().ComparedBytes
-		total += t.From.Image.Size
+		r.ShowComparison(t.Volume, t.start().ComparedBytes)
 	}
-	c := comparer{
-		Runner: r, maxRate: maxRate, slots: semaphore.NewWeighted(maxBatches),
-		meter: startMeter(earlier, total, r.Print),
-	}
-	defer c.meter.stop()
+	c := comparer{Runner: r, maxRate: maxRate, slots: semaphore.NewWeighted(maxBatches), pacer: &pacer{}}
 	return volume.ForEach(volumes, func(item V) error {
 		t := item.GetTask()
 		r.ShowStep(t, "comparing the copy with the original")
 		err := c.compare(ctx, t)
+		r.EndWork(t, err == nil)
 		t.Verification = t.comparison.summarize()
 		if t.Verification.Result != volume.NotChecked {
 			if recordErr := recordVerification(ctx, r, t); recordErr != nil {
@@ -112,7 +107,7 @@ func (c comparer) compare(ctx context.Context, t *Task) error {
 		switch {
 		case err == nil:
 			t.comparison.add(found, period, t.detail)
-			c.meter.add(min(found.end*period, found.size) - b.first*period)
+			c.ShowComparison(t.Volume, t.comparison.ComparedBytes)
 			if t.part.endsAt(t.comparison.progress) {
 				return nil
 			}
@@ -184,7 +179,7 @@ func (c comparer) compareBatch(ctx context.Context, t *Task, b batch) (batchResu
 	}
 	if c.maxRate > 0 {
 		// The slot stays taken, so that the other volumes wait too.
-		if err := run.Sleep(ctx, c.meter.pace(began, found.read*before.Period, c.maxRate)); err != nil {
+		if err := run.Sleep(ctx, c.pacer.pace(began, found.read*before.Period, c.maxRate)); err != nil {
 			return batchResult{}, err
 		}
 	}

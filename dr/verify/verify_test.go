@@ -216,7 +216,10 @@ func TestVerifyKeepsToItsRateAndShowsItsProgress(t *testing.T) {
 		c := w.WithProtected("a", "b").Command()
 		c.Choices.MaxRate = 16 << 10
 		began := time.Now()
-		require.Regexp(t, `Compared (9|10)\d\dKi of 2Mi, about 5\ds to go`, c.Must(drtest.RunVerify))
+		display := c.WatchProgress()
+		c.Must(drtest.RunVerify)
+		shown := display.Shown["Comparing"]
+		require.Regexp(t, `^(4|5)\d% of 1.6Mi at 1[56](\.\d)?Ki/s, about (4|5)\ds left$`, shown[len(shown)/2].String())
 		// Four fifths of the objects exist.
 		require.InDelta(t, 2*drtest.ObjectCount*drtest.ObjectSize*4/5/c.Choices.MaxRate, time.Since(began).Seconds(), 3)
 	})
