@@ -30,6 +30,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/progress"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
@@ -75,6 +76,7 @@ type Agent struct {
 	rollbackChecks map[string]rollbackCheck
 	keeper         points.Keeper
 	preflight      preflight
+	firstCopies    firstCopies
 
 	// restoring has POOL/NAME for each volume that a restore had locked in the last round.
 	restoring    []string
@@ -152,6 +154,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 	r.runPreflight(ctx)
 	guardErr := r.guardStandbyClaims(ctx)
 	r.observe(ctx)
+	r.measureFirstCopies(ctx)
 	remapErr := r.followRemaps(ctx)
 	r.findGroups(ctx)
 	schedulesErr := r.restoreSchedules(ctx)
@@ -191,6 +194,8 @@ type agentVolume struct {
 	group      *consistencyGroup
 	// parts are those of the sets that a copy in a group holds.
 	parts []group.Part
+	// firstCopy is nil unless the volume is primary here, and the other cluster is receiving its first copy.
+	firstCopy *progress.Estimate
 	// The remaining fields are set in the phase assess.
 	seen     *observe.Observation
 	points   points.State

@@ -124,7 +124,7 @@ func (v *agentVolume) record() records.Image {
 	}
 	if v.role == PrimaryRole {
 		record.PV = json.RawMessage(s.Encode())
-		record.Released = v.Release
+		record.Released, record.FirstCopy = v.Release, v.firstCopy
 		record.ForcedFailover = s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]
 		return record
 	}

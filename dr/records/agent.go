@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/dr/progress"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbdmirror"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -35,11 +36,13 @@ type Heartbeat struct {
 type Image struct {
 	GlobalID string `json:"globalID"`
 
-	// PV is the result of pvc.Volume.Encode. It and the next two fields are only set where the image is primary.
+	// PV is the result of pvc.Volume.Encode. It and the next three fields are only set where the image is primary.
 	PV       json.RawMessage `json:"pv,omitempty"`
 	Released *pvc.Release    `json:"released,omitempty"`
 	// ForcedFailover is the value of ForcedFailoverAnnotation.
 	ForcedFailover string `json:"forcedFailover,omitempty"`
+	// FirstCopy is nil unless the other cluster is receiving its first copy.
+	FirstCopy *progress.Estimate `json:"firstCopy,omitempty"`
 
 	// HasStandby is true if a pod could use the copy after a failover.
 	HasStandby bool `json:"hasStandby,omitempty"`

@@ -5,6 +5,7 @@ package status
 
 import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/progress"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -55,6 +56,9 @@ type Status struct {
 	Verification *volume.Verification `json:"verification,omitempty"`
 	// Verifying says how far the volume agent is with the next comparison. It is nil unless one is unfinished.
 	Verifying *volume.VerificationProgress `json:"verifying,omitempty"`
+	// FirstCopy says how far the first copy had come in the last round of the volume agent. It is nil unless one is
+	// under way, and only volume status sets it.
+	FirstCopy *progress.Estimate `json:"firstCopy,omitempty"`
 	// RecoveryPoints has an entry for each cluster that answers and has points of the volume. Only volume status sets
 	// it.
 	RecoveryPoints []Points `json:"recoveryPoints,omitempty"`
