@@ -203,10 +203,10 @@ linters:
             - {pkg: github.com/spf13, desc: "flags belong in the plugin"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the agent uses the operations, and not the other way round"}
         values:
-          files: ["**/dr/volume/*", "**/dr/group/*", "**/dr/mapping/*", "!$test"]
+          files: ["**/dr/volume/*", "**/dr/group/*", "**/dr/mapping/*", "**/dr/progress/*", "!$test"]
           list-mode: lax
           deny:
-            - {pkg: context, desc: "packages volume, group and mapping never send a request"}
+            - {pkg: context, desc: "packages volume, group, mapping and progress never send a request"}
         readers:
           files: ["**/dr/volume/*", "**/dr/records/*", "**/dr/observe/*"]
           list-mode: lax
@@ -227,6 +227,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/dr/records
             - github.com/rook-clusterset/rook-clusterset/dr/group
             - github.com/rook-clusterset/rook-clusterset/dr/mapping
+            - github.com/rook-clusterset/rook-clusterset/dr/progress
             - github.com/rook-clusterset/rook-clusterset/dr/observe
             - github.com/rook-clusterset/rook-clusterset/dr/run
             - github.com/rook-clusterset/rook-clusterset/internal/kube
@@ -270,6 +271,11 @@ linters:
             - {pkg: gomodules.xyz/jsonpatch, desc: "a command prints changes that another package has planned"}
             - {pkg: sigs.k8s.io/controller-runtime/pkg/webhook/admission, desc: "the webhook decides on requests"}
             - {pkg: github.com/rook-clusterset/rook-clusterset/dr/agent, desc: "the volume agent runs in its own pod"}
+        bars:
+          files: ["$all", "!**/plugin/output/*"]
+          list-mode: lax
+          deny:
+            - {pkg: github.com/vbauerster/mpb, desc: "use output.Progress, which keeps the bar from overwriting other output"}
         # It takes the paths from the webhook, the rights from the manifests, and their plans from the manager and the migration.
         check:
           files: ["**/plugin/check/*", "!$test"]

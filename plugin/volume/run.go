@@ -56,7 +56,8 @@ func (o *volumeOptions) withRunFlags(
 			terminal = cmd.ErrOrStderr()
 		}
 		var printing sync.Mutex
-		report, err := do(toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout), run.Options{
+		ctx := toolbox.WithRequestTimeout(cmd.Context(), o.requestTimeout)
+		report, err := do(ctx, withProgress(terminal, run.Options{
 			Selection: selection, DryRun: o.dryRun, Timeout: o.timeout, Interval: 2 * time.Second,
 			Verbose: o.verbose, Holder: holder(cmd, contexts), AcceptedDoubts: accepted, Command: commandOf(cmd, args),
 			Brief:   !o.verbose && !o.dryRun,
@@ -72,7 +73,7 @@ func (o *volumeOptions) withRunFlags(
 				defer printing.Unlock()
 				output.Warn(terminal, warning)
 			},
-		}, contexts)
+		}), contexts)
 		output.FlushWarnings(terminal)
 		if err != nil {
 			return err
