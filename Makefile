@@ -68,8 +68,9 @@ demo-disaster: ## Lose a site and get its data back, with real Ceph (root, Debia
 	@[ -f /etc/debian_version ] || { echo "This demo needs Debian, from whose packages it installs Ceph." >&2; exit 1; }
 	@unshare --net --pid --mount --fork true || { echo "This demo has to create namespaces. In a container, use --privileged." >&2; exit 1; }
 	@e2e/support/assets/debian.sh
-	@e2e/support/assets/ceph.sh newest >/dev/null & trap wait EXIT; $(MAKE) -s build; e2e/support/assets/program.sh etcd kube-apiserver >/dev/null; wait $$!
-	@go test -C e2e/demo/disaster -count=1 -timeout 0 -run '^TestDisasterDemo$$' -demo "$(CURDIR)/bin/rook-clusterset" $(if $(KEEP),-keep-demo)
+	@e2e/support/assets/ceph.sh newest >/dev/null & trap wait EXIT; $(MAKE) -s build; e2e/support/assets/program.sh etcd kube-apiserver kubectl >/dev/null; wait $$!
+	@go test -c -o bin/e2e/demo-disaster ./e2e/demo/disaster
+	@cd e2e/demo/disaster && exec "$(CURDIR)/bin/e2e/demo-disaster" -test.run '^TestDisasterDemo$$' -demo "$(CURDIR)/bin/rook-clusterset" $(if $(KEEP),-keep-demo)
 
 # The directory for the kubeconfig and the programs of the playground.
 PLAYGROUND ?= bin/playground

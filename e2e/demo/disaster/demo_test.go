@@ -4,22 +4,18 @@
 package disaster
 
 import (
-	"bytes"
-	"context"
 	"crypto/sha256"
 	"flag"
 	"fmt"
-	"io"
-	"os"
-	"os/exec"
-	"os/signal"
 	"strings"
-	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 )
 
 var (
@@ -27,90 +23,131 @@ var (
 	keepsDemo   = flag.Bool("keep-demo", false, "let the clusters of TestDisasterDemo run until Ctrl-C")
 )
 
+const (
+	monday, tuesday, wednesday = "Monday's orders", "Tuesday's orders", "Wednesday's orders"
+
+	plugin = "kubectl rook-clusterset volume "
+)
+
 // TestDisasterDemo is `make demo-disaster`. Its output is meant for a newcomer.
 func TestDisasterDemo(t *testing.T) {
 	if *demoProgram == "" {
 		t.Skip("it needs root: run make demo-disaster")
 	}
-	// After Ctrl-C, the test fails or ends in the ordinary way, and so stops the clusters.
-	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	const monday, tuesday, wednesday = "Monday's orders", "Tuesday's orders", "Wednesday's orders"
-
-	say("Starting two sites, east and west. Each has a real Kubernetes API server and a real Ceph cluster with",
-		"rbd-mirror, and the plugin is real too. Rook, the CSI driver and Kubernetes' controllers are simulated,",
-		"and the site command plays the application and the network.")
-	d := startDemo(t)
-	// The commands also have to end if a Ceph daemon dies.
-	context.AfterFunc(d.T.Context(), stop)
-
-	say("1. An application in east writes to the PVC shop/data, and you protect that PVC.",
-		"This demo has no volume agents, so the command warns of that, and you verify the copy yourself.")
-	d.run(ctx, `site write east "`+monday+`"`)
-	d.run(ctx, "kubectl rook-clusterset volume protect east west data --interval 1d")
-	d.requireText(ctx, "west", monday)
-	d.run(ctx, "kubectl rook-clusterset volume verify east west data")
-	// It takes rbd-mirror up to 30 seconds to report on a new copy.
-	d.AwaitProtected("data")
-
-	say("2. The application writes new data. Instead of waiting for the schedule, we take the next snapshot by hand.",
-		"East is lost while that snapshot crosses a slow link.")
-	d.run(ctx, "site slow-link")
-	d.run(ctx, `site write east "`+tuesday+`"`)
-	d.run(ctx, "site toolbox east rbd mirror image snapshot pool/"+drtest.ImageOf("data"))
-	d.Await("the transfer has begun",
-		func() bool { return strings.Contains(d.capture(ctx, "site read west", io.Discard), tuesday) })
-	d.run(ctx, "site lose-east")
-
-	say("3. West's copy is now a mix of two days, which no application could use.")
-	mixed := d.run(ctx, "site read west")
-	require.Contains(t, mixed, monday)
-	require.Contains(t, mixed, tuesday)
-
-	say("4. A forced failover goes back to the last snapshot that has arrived in full. Tuesday's writes are lost.")
-	d.run(ctx, "kubectl rook-clusterset volume failover east west data --force --yes")
-	d.requireText(ctx, "west", monday)
-
-	say("5. The application goes on in west. When east returns with its outdated data, you discard that.")
-	d.run(ctx, `site write west "`+wednesday+`"`)
-	d.run(ctx, "site restore-east")
-	d.run(ctx, "kubectl rook-clusterset volume resync east west data --discard east --yes")
-
-	say("6. A planned failover takes the volume back, without losing anything.")
-	d.run(ctx, "kubectl rook-clusterset volume failover west east data --yes")
-	d.requireText(ctx, "east", wednesday)
+	say("Starting two sites, east and west. Each has a real Kubernetes API server, a real Ceph cluster with",
+		"rbd-mirror, and the volume agent. Rook, the CSI driver and Kubernetes' controllers are simulated, and",
+		"the site command plays the application and the network.")
+	d := startDemo(withoutTraces(t))
+	d.protect()
+	d.undoMistake()
+	d.loseEast()
+	d.failBack()
 	say("The volume is back in east, and has every byte that was written in west.")
-
 	if *keepsDemo {
-		say("The clusters keep running until you press Ctrl-C. To go on by hand, run this as root in another terminal,",
-			"and then try site, or kubectl rook-clusterset volume --help:", "", "    source "+d.dir+"/environment")
-		<-ctx.Done()
+		d.keepRunning()
 	}
 }
 
-func say(lines ...string) { _, _ = fmt.Fprintf(os.Stdout, "\n%s\n", strings.Join(lines, "\n")) }
+func (d *demo) protect() {
+	say("1. An application in east writes to the PVC shop/data. You label its namespace, and the agents do the rest.")
+	d.run(`site write east "` + monday + `"`)
+	// The labels come last, so that the agent never uses the default interval.
+	d.setInterval("1d")
+	d.West.AskForPoints("10x1s")
+	d.run("kubectl --context west label namespace shop " + v1alpha1.ProtectLabel + "=true")
+	d.run("kubectl --context east label namespace shop " + v1alpha1.ProtectLabel + "=true")
+	d.Await("west has the PVC", func() bool { return d.West.Has(drtest.ClaimNamed("data")) })
+	d.requireText("west", monday)
 
-// run shows a command and its output, and returns that output. The command has to succeed.
-func (d *demo) run(ctx context.Context, command string) string {
-	d.T.Helper()
-	say("$ " + command)
-	return d.capture(ctx, command, os.Stdout)
+	say("West keeps earlier states of its copy as recovery points, normally one for each hour. To save time, this",
+		"demo takes the snapshots by hand, and keeps a point for each of them.")
+	d.Await("west has a recovery point", func() bool {
+		d.Mirror(d.East, d.West, "data")
+		time.Sleep(agentPeriod)
+		return len(d.status().RecoveryPoints) > 0
+	})
+	d.awaitProtected()
+	d.run(plugin + "status east west")
 }
 
-func (d *demo) capture(ctx context.Context, command string, screen io.Writer) string {
+func (d *demo) undoMistake() {
+	before := time.Now().UTC().Format(time.RFC3339)
+	// The times of snapshots are in whole seconds.
+	time.Sleep(time.Second)
+	say("2. Somebody drops a table, and Ceph mirrors that mistake too. You go back to the time before it.")
+	d.run(`site write east "DROP TABLE orders"`)
+	d.Mirror(d.East, d.West, "data")
+	d.requireText("west", "DROP TABLE orders")
+	d.run(plugin + "restore east west data --as-of " + before + " --yes")
+	d.requireText("east", monday)
+	d.awaitProtected()
+}
+
+func (d *demo) loseEast() {
+	say("3. The application writes new data, and east is lost while the next snapshot crosses a slow link.")
+	d.run("site slow-link")
+	d.run(`site write east "` + tuesday + `"`)
+	d.East.Snapshot("data")
+	d.Await("the transfer has begun", func() bool { return strings.Contains(d.capture("site read west"), tuesday) })
+	d.run("site lose-east")
+	d.runUnhealthy(plugin + "status east west")
+
+	say("4. West's copy is now a mix of two days, which no application could use. A forced failover goes back to",
+		"the last snapshot that has arrived in full, so Tuesday's writes are lost.")
+	mixed := d.read("west")
+	require.Contains(d.T, mixed, monday)
+	require.Contains(d.T, mixed, tuesday)
+	d.run(plugin + "failover east west -A --force --yes")
+	d.requireText("west", monday)
+}
+
+func (d *demo) failBack() {
+	say("5. The application goes on in west. When east returns, a failback replaces its outdated data, and moves",
+		"the volume back without losing anything.")
+	d.run(`site write west "` + wednesday + `"`)
+	d.run("site restore-east")
+	d.run(plugin + "failback east west -A --yes")
+	d.requireText("east", wednesday)
+}
+
+// keepRunning creates the PVCs that the user asks for, until Ctrl-C.
+func (d *demo) keepRunning() {
+	d.setInterval("1m")
+	say("The clusters keep running until you press Ctrl-C, and now take a snapshot every minute. To add a PVC",
+		"and rehearse a disaster, run this as root in another terminal:", "",
+		"    source "+d.dir+"/environment",
+		"    site add-pvc uploads",
+		`    PVC=uploads site write east "Thursday's photos"`,
+		"    "+plugin+"status east west", "",
+		"The two PVCs form a consistency group. When the status shows its first set, after a few minutes, run:", "",
+		"    "+plugin+"rehearse east west -n shop --all --into shop-rehearsal", "",
+		"For more, try site, or "+plugin+"--help.")
+	d.provisionOnRequest()
+}
+
+func (d *demo) setInterval(interval string) {
 	d.T.Helper()
-	var output bytes.Buffer
-	cmd := exec.CommandContext(ctx, "bash", "-c", `source "$0/environment" && `+command, d.dir)
-	cmd.Stdout = io.MultiWriter(&output, screen)
-	cmd.Stderr = cmd.Stdout
-	require.NoError(d.T, cmd.Run(), command)
-	return output.String()
+	d.capture("kubectl --context east annotate --overwrite namespace shop " + v1alpha1.SnapshotIntervalAnnotation +
+		"=" + interval)
+}
+
+func (d *demo) awaitProtected() {
+	d.T.Helper()
+	d.Await("the volume is protected", func() bool { return d.status().State == status.Protected })
+}
+
+// read shows which texts the volume has in a site, and returns that output.
+func (d *demo) read(site string) string {
+	d.T.Helper()
+	output := d.capture("site read " + site)
+	say("$ site read "+site, strings.TrimSuffix(output, "\n"))
+	return output
 }
 
 // requireText requires that every byte of the volume in a site is the one that site write has written for the text.
-func (d *demo) requireText(ctx context.Context, site, text string) {
+func (d *demo) requireText(site, text string) {
 	d.T.Helper()
 	const blockSize = 4096
 	want := strings.Repeat(fmt.Sprintf("%-*s", blockSize, text), demoVolumeSize/blockSize)
-	require.Contains(d.T, d.run(ctx, "site read "+site), fmt.Sprintf("%x", sha256.Sum256([]byte(want))))
+	require.Contains(d.T, d.read(site), fmt.Sprintf("%x", sha256.Sum256([]byte(want))))
 }

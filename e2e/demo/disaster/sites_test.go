@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/assets"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/pluginsites"
 )
@@ -35,8 +35,8 @@ type demo struct {
 	dir string
 }
 
-// startDemo returns two sites, of which east has the empty PVC shop/data.
-func startDemo(t *testing.T) *demo {
+// startDemo returns two sites with volume agents, of which east has the empty PVC shop/data.
+func startDemo(t testing.TB) *demo {
 	t.Helper()
 	d := &demo{Sites: pluginsites.Start(t, plainceph.Start)}
 	d.dir = filepath.Dir(d.Kubeconfig)
@@ -54,9 +54,34 @@ func startDemo(t *testing.T) *demo {
 			toolbox.App, s.Name))
 		go wait.UntilWithContext(t.Context(), func(ctx context.Context) { bindVolumes(ctx, s) }, 200*time.Millisecond)
 	}
-	d.East.Provision("data", "data", fmt.Sprintf("--size=%dM", demoVolumeSize>>20), "--object-size=256K")
 	d.writeFiles()
+	d.provision("data")
+	d.startAgent(d.East, d.Toolboxes[0], d.Toolboxes[1])
+	d.startAgent(d.West, d.Toolboxes[1], d.Toolboxes[0])
 	return d
+}
+
+// provision creates a PVC in east, and tells the site command about it.
+func (d *demo) provision(name string) {
+	d.T.Helper()
+	d.East.Provision(name, name, fmt.Sprintf("--size=%dM", demoVolumeSize>>20), "--object-size=256K")
+	require.NoError(d.T, os.WriteFile(filepath.Join(d.dir, "pvcs", name), []byte(drtest.ImageOf(name)), 0o600))
+}
+
+// provisionOnRequest does the work of site add-pvc until the demo ends.
+func (d *demo) provisionOnRequest() {
+	wait.UntilWithContext(d.T.Context(), func(context.Context) {
+		paths, _ := filepath.Glob(filepath.Join(d.dir, "pvcs", "*"))
+		for _, path := range paths {
+			switch info, err := os.Stat(path); {
+			case err != nil || info.Size() > 0:
+			case d.East.Has(drtest.ClaimNamed(info.Name())):
+				require.NoError(d.T, os.Remove(path))
+			default:
+				d.provision(info.Name())
+			}
+		}
+	}, time.Second)
 }
 
 // bindVolumes does what Kubernetes' controllers do with a PVC that names its PersistentVolume, and lets deleted objects
@@ -100,16 +125,12 @@ func (d *demo) writeFiles() {
 	}
 	require.NoError(d.T, os.CopyFS(d.dir, os.DirFS("testdata/demo")))
 	require.NoError(d.T, os.Symlink(*demoProgram, filepath.Join(d.dir, "kubectl-rook_clusterset")))
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		write("kubectl", `#!/bin/sh
-[ "$1" = rook-clusterset ] || { echo "Without kubectl on this machine, only the plugin works." >&2; exit 1; }
-shift
-exec kubectl-rook_clusterset "$@"
-`)
-	}
+	kubectl, err := assets.Program(d.T.Context(), "kubectl")
+	require.NoError(d.T, err)
+	require.NoError(d.T, os.Symlink(kubectl, filepath.Join(d.dir, "kubectl")))
 	write("environment", fmt.Sprintf(
 		"export PATH=%[1]q:$PATH:/usr/sbin KUBECONFIG=%[1]q/kubeconfig KUBECACHEDIR=%[1]q/cache\n", d.dir))
-	write("image", drtest.ImageOf("data"))
+	require.NoError(d.T, os.Mkdir(filepath.Join(d.dir, "pvcs"), 0o700))
 	for i, s := range []*drtest.Site{d.East, d.West} {
 		write(s.Name+".pid", d.Toolboxes[i].PID())
 		write(s.Name+".toolbox", strings.Join(d.Toolboxes[i].Shell(), "\n"))

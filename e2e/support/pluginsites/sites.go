@@ -48,7 +48,7 @@ type Sites struct {
 }
 
 // Start starts Ceph with the given function of package plainceph, and then the API servers.
-func Start(t *testing.T, start drtest.Starter) *Sites {
+func Start(t testing.TB, start drtest.Starter) *Sites {
 	t.Helper()
 	world, pair := drtest.StartPair(t, start, assets.NewestCeph)
 	// The test gets copies of the sites, so that a memory limit on a toolbox doesn't apply to it.

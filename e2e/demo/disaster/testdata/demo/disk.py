@@ -1,6 +1,7 @@
 """Plays the application of the disaster demo. Usage: disk.py IMAGE write TEXT, or disk.py IMAGE read."""
 import collections
 import hashlib
+import signal
 import sys
 
 import rados
@@ -31,7 +32,9 @@ def main(name, verb, *words):
             show(image)
 
 
+# Python would answer Ctrl-C with a stack trace.
+signal.signal(signal.SIGINT, signal.SIG_DFL)
 try:
     main(*sys.argv[1:])
-except rbd.Error as error:
+except (rados.Error, rbd.Error) as error:
     sys.exit(str(error))
