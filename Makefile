@@ -51,7 +51,7 @@ help-all:
 
 # With micromamba, the first run need not compile etcd and kube-apiserver. `make test CONDA=` uses the current Kubernetes instead.
 CONDA ?= 1
-demo demo-disaster test: export ROOK_CLUSTERSET_CONDA := $(CONDA)
+demo demo-disaster playground test: export ROOK_CLUSTERSET_CONDA := $(CONDA)
 # The compiler needs less CPU time if it collects garbage less often.
 test: export GOGC ?= 400
 

@@ -23,6 +23,12 @@ import (
 //go:embed suggestions.txt
 var suggestions string
 
+// withoutMoves follows the suggestions on the Kubernetes of conda-forge.
+const withoutMoves = `
+This version of Kubernetes can't move mons. In 2 and 3, Rook replaces them instead, which takes about two minutes each.
+Leave out 4, or start again with the current Kubernetes: make playground CONDA=
+`
+
 // contextName is the context in the kubeconfig. A command that could change a real cluster names it, and so fails in
 // another terminal.
 const contextName = "playground"
@@ -59,6 +65,9 @@ func play(ctx context.Context, s *site, directory string, outside net.Listener) 
 		fmt.Printf("Rook has created 3 mons and 3 OSDs in namespace %s, %s.\n", c.namespace, c.addresses)
 	}
 	fmt.Printf("\nIn another terminal, in this directory, run:\n    %s\n\n%s", exportCommand(directory), suggestions)
+	if !s.canMoveMons() {
+		fmt.Print(withoutMoves)
+	}
 	fmt.Println("\nThis terminal shows what Rook does. Press Ctrl-C to stop and remove everything.")
 	playing.Store(true)
 	for {

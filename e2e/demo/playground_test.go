@@ -127,7 +127,8 @@ func startPlayground(t *testing.T) *playground {
 	root, err := assets.ModuleRoot(t.Context())
 	require.NoError(t, err)
 	p := &playground{root: root, directory: t.TempDir()}
-	p.make = exec.CommandContext(t.Context(), "make", "playground", "PLAYGROUND="+p.directory)
+	// The mons only move on the current Kubernetes. On that of conda-forge, Rook replaces them.
+	p.make = exec.CommandContext(t.Context(), "make", "playground", "PLAYGROUND="+p.directory, "CONDA=")
 	p.make.Dir = root
 	// A terminal sends Ctrl-C to the process group. If this test is killed, make passes SIGTERM on.
 	p.make.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}

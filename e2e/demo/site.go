@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -69,6 +70,13 @@ func (s *site) stop() error {
 	return s.Stop()
 }
 
+// canMoveMons returns false before Kubernetes 1.36.
+func (s *site) canMoveMons() bool {
+	_, err := s.Plane.Client.RESTMapper().RESTMapping(
+		schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "MutatingAdmissionPolicy"}, "v1")
+	return err == nil
+}
+
 // createCluster creates a namespace with a Ceph cluster of 3 mons and 3 OSDs, and returns when Rook has reconciled it.
 // onEntry is called for each action of Rook's operator.
 func (s *site) createCluster(
@@ -81,8 +89,13 @@ func (s *site) createCluster(
 	if err := s.prepareNamespace(ctx, namespace, enabled); err != nil {
 		return nil, err
 	}
+	// These are the shortest timeouts with which rook-clusterset replaces a mon, and moves one.
+	timeout := "90s"
+	if s.canMoveMons() {
+		timeout = "3m"
+	}
 	if err := cluster.CreateCephCluster(ctx, func(spec map[string]any) {
-		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": "3m"}}}
+		spec["healthCheck"] = map[string]any{"daemonHealth": map[string]any{"mon": map[string]any{"timeout": timeout}}}
 	}); err != nil {
 		return nil, err
 	}
