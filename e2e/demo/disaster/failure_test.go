@@ -44,7 +44,8 @@ func (t plainTest) isInterrupted() bool {
 }
 
 func (t plainTest) Errorf(format string, args ...any) {
-	if !t.isInterrupted() {
+	// The first failure cancels the work that is under way, whose errors would only distract.
+	if !t.isInterrupted() && !t.Failed() {
 		say("The demo has failed: " + withoutTrace(fmt.Sprintf(format, args...)))
 		t.Fail()
 	}
