@@ -899,6 +899,24 @@ spec:
   groups:
   - name: rook-clusterset-volumes
     rules:
+    - alert: VolumePeerUnreachable
+      annotations:
+        description: The volume agent can't reach Ceph in the other cluster, so that
+          site or the link to it may be down. Run `kubectl rook-clusterset volume status
+          OTHER_CONTEXT THIS_CONTEXT -A` with the kubectl contexts of your two clusters.
+          It doesn't change anything, works while a cluster is down, shows how old the
+          copies are, and prints the failover command if you need one.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/use/disaster.md
+        summary: The other site is unreachable
+      expr: |
+        group (
+          rook_clusterset_agent_peer_up == 0 and on () rook_clusterset_volume_state{role=~"primary|standby"}
+          or
+          ALERTS{alertname="VolumePeerUnreachable"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        )
+      for: 2m
+      labels:
+        severity: critical
     - alert: VolumeNotProtected
       annotations:
         description: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim
@@ -920,6 +938,11 @@ spec:
             )
           or
           ALERTS{alertname="VolumeNotProtected"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+        or
+        group by (namespace, exported_namespace, persistentvolumeclaim) (
+          ALERTS{alertname="VolumeNotProtected", alertstate="firing"}
+            and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
         )
       for: 15m
       labels:
@@ -989,6 +1012,11 @@ spec:
           rook_clusterset_volume_copy_age_seconds > 3 * rook_clusterset_volume_snapshot_interval_seconds
           or
           ALERTS{alertname="VolumeCopyTooOld"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+        or
+        group by (namespace, exported_namespace, persistentvolumeclaim) (
+          ALERTS{alertname="VolumeCopyTooOld", alertstate="firing"}
+            and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
         )
       for: 5m
       labels:
@@ -1022,6 +1050,11 @@ spec:
           time() - rook_clusterset_volume_verification_due_timestamp_seconds > 24 * 3600
           or
           ALERTS{alertname="VolumeVerificationOverdue"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+        or
+        group by (namespace, exported_namespace, persistentvolumeclaim) (
+          ALERTS{alertname="VolumeVerificationOverdue", alertstate="firing"}
+            and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
         )
       for: 15m
       labels:
@@ -1038,6 +1071,11 @@ spec:
           rook_clusterset_volume_recovery_points_failing == 1
           or
           ALERTS{alertname="VolumeRecoveryPointsNotTaken"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        ) unless on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
+        or
+        group by (namespace, exported_namespace, persistentvolumeclaim) (
+          ALERTS{alertname="VolumeRecoveryPointsNotTaken", alertstate="firing"}
+            and on () ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}
         )
       for: 15m
       labels:

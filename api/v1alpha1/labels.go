@@ -136,6 +136,8 @@ const (
 	// MapOptionsMetadataKey in the metadata of a protected RBD image says how its map options were changed, so that
 	// volume unprotect can undo that in either cluster.
 	MapOptionsMetadataKey = "rook-clusterset.io/map-options"
+	// SetMetadataKey in the metadata of an RBD image marks a mirror snapshot as a part of a consistency group's set.
+	SetMetadataKey = "rook-clusterset.io/set"
 	// VerificationsObject is a RADOS object in each mirrored pool. Its omap has the result of the last comparison of
 	// each image with its copy, as JSON, by the name of the image. It also has the checkpoints of the volume agent's
 	// unfinished comparisons.

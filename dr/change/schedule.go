@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -26,7 +27,7 @@ func EnsureSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rb
 	if current.IsFallback() && s.Image.SetLabel != "" {
 		// A killed agent has left a label that only expires in time for the fallback.
 		err := r.Change(ctx, s, "remove the label of an unfinished set",
-			func() error { return s.Pool().SetMetadata(ctx, s.ImageName, rbd.SetLabelKey, "") })
+			func() error { return s.Pool().SetMetadata(ctx, s.ImageName, v1alpha1.SetMetadataKey, "") })
 		if err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -384,7 +385,7 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 	case "metadata":
 		return i.Metadata, nil
 	case "set_metadata":
-		if args[0] == rbd.SetLabelKey {
+		if args[0] == v1alpha1.SetMetadataKey {
 			i.SetLabel = args[1].(string)
 		}
 		i.Metadata[args[0].(string)] = args[1].(string)

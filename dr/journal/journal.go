@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -47,7 +48,8 @@ func Begin(ctx context.Context, o *run.Options, kind records.OperationKind, from
 		ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), writeTimeout,
 			fmt.Errorf("Ceph didn't answer within %s", writeTimeout))
 		defer cancel()
-		if err := writeAll(ctx, c.byPool()); err != nil {
+		// The command has failed for a missing toolbox, and says so itself.
+		if err := writeAll(ctx, c.byPool()); err != nil && !errors.Is(err, toolbox.ErrMissing) {
 			warn(o, err)
 		}
 	}

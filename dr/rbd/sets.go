@@ -6,9 +6,6 @@ import (
 	"time"
 )
 
-// SetLabelKey is the key of a SetLabel in the metadata of an image.
-const SetLabelKey = "rook-clusterset.io/set"
-
 // SetLabel marks a mirror snapshot as a part of a set. The image has it in its metadata while the snapshot is taken,
 // so rbd-mirror gives it to the copy at the end of that transfer, and removes it at the end of the next one.
 type SetLabel struct {

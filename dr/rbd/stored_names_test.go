@@ -36,7 +36,7 @@ func TestScriptKeepsTheNamesThatItHasStored(t *testing.T) {
 	}
 	found := evaluate[map[string]string](t, expression+"}")
 	assert.Equal(t, storedNames, found)
-	assert.Equal(t, "metadata_"+SetLabelKey, found["ops.set_labels.LABEL_KEY"])
+	assert.Equal(t, "metadata_"+v1alpha1.SetMetadataKey, found["ops.set_labels.LABEL_KEY"])
 	assert.Equal(t, KeptSnapshot, found["ops.clones.KEPT_SNAPSHOT"])
 	assert.Equal(t, v1alpha1.MapOptionsMetadataKey, found["ops.mapping.EDIT_KEY"])
 	assert.Equal(t, UndeletingName(""), found["ops.undeletion.TEMPORARY_SUFFIX"])

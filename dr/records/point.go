@@ -37,7 +37,7 @@ type PointSummary struct {
 func (s PointSummary) String() string {
 	var marks []string
 	if !s.DiscardedFor.IsZero() {
-		marks = append(marks, "discarded by a failover")
+		marks = append(marks, "discarded by --as-of")
 	}
 	if s.IsWithoutSet {
 		marks = append(marks, "not from a set")

@@ -27,7 +27,7 @@ func SettleDoubts[V volume.Item](r *Runner, items []V, action string) {
 	for _, kind := range kinds {
 		if slices.Contains(r.AcceptedDoubts, kind) {
 			for _, d := range doubts[kind] {
-				r.warnOf(d.volume, string(kind), advice.Warning{Text: d.Text})
+				r.warnOfAccepted(d)
 			}
 			continue
 		}
@@ -50,6 +50,16 @@ type doubtOf struct {
 	volume.Doubt
 }
 
+// warnOfAccepted leaves a missing set at one line of a digest. A restart of rbd-mirror takes the sets of a whole site
+// away, and the user can do nothing about any single volume.
+func (r *Runner) warnOfAccepted(d doubtOf) {
+	if d.Kind == volume.NoSetDoubt && r.Brief && r.HasDigest() {
+		r.Say(d.volume, "warning: %s", d.Text)
+		return
+	}
+	r.warnOf(d.volume, string(d.Kind), advice.Warning{Text: d.Text})
+}
+
 // askAbout shows doubts of one kind, and returns whether the user accepts them.
 func (r *Runner) askAbout(doubts []doubtOf, action string) bool {
 	if r.DryRun {
@@ -62,7 +72,13 @@ func (r *Runner) askAbout(doubts []doubtOf, action string) bool {
 		warnings = append(warnings,
 			advice.Warning{Subject: d.volume.Label, Text: d.Text, Remedy: d.Remedy, Command: d.Command})
 	}
-	for _, warning := range advice.MergeWarnings(warnings) {
+	merged := advice.MergeWarnings(warnings)
+	if r.Brief && len(merged) > fewVolumes {
+		r.showWarning(merged[0])
+		r.Print(fmt.Sprintf("%d volumes have a doubt of this kind. To see each of them, add --verbose.", len(doubts)))
+		merged = nil
+	}
+	for _, warning := range merged {
 		r.showWarning(warning)
 	}
 	isYes, err := r.Ask(fmt.Sprintf("Do you want to %s despite that (%s)? If you answer no, the command leaves "+

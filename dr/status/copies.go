@@ -38,6 +38,11 @@ func checkCopies(v *verdict) {
 	if applied != 0 {
 		v.Interval = applied.String()
 	}
+	for _, s := range v.seen.Sites {
+		if s.HasPV() && s.PromisedInterval() != 0 && (v.PromisedInterval == "" || s.Image.IsPrimary()) {
+			v.PromisedInterval = s.PromisedInterval().String()
+		}
+	}
 
 	isAgeCurrent := true
 	for _, d := range copies {

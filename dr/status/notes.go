@@ -22,7 +22,7 @@ func (report *Report) notes(view View, h headline, now time.Time) []string {
 		}
 		notes = append(notes, UncopiedAdvice)
 	}
-	if note := report.DescribeLastRehearsals(); note != "" && (view.IsVerbose || !h.isDisaster) {
+	if note := report.DescribeLastRehearsals(); note != "" {
 		notes = append(notes, note)
 	}
 	for _, rehearsal := range report.Rehearsals {

@@ -111,6 +111,8 @@ func checkObjects(v *verdict, d observe.Direction) {
 	case !s.HasPV() && v.Agent == nil && !s.Agent.IsSilent && s.Agent.Record.Problem != "":
 		v.addProblem(`%s has no PersistentVolume for it, and the volume agent there reports: "%s"`, cluster,
 			records.QuoteAgent(s.Agent.Record.Problem))
+	case !s.HasPV() && !s.Agent.IsSilent && s.Image.Phase() == rbd.FirstCopy:
+		// The agent creates the objects when the copy is complete, and checkCopies reports that it isn't.
 	case !s.HasPV():
 		v.addRepairable("%s has no PersistentVolume for it", cluster)
 	case s.PV.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain:

@@ -47,6 +47,8 @@ type Status struct {
 	Primary []string `json:"primary"`
 	// Interval is the time between two snapshots that Ceph applies to the primary image. It is empty if it is unknown.
 	Interval string `json:"interval,omitempty"`
+	// PromisedInterval is the one that the volume was protected with, or empty.
+	PromisedInterval string `json:"-"`
 	// CopyIn is the cluster with the newest complete copy, Copy is the time of its data, and AgeSeconds is the age of
 	// that data when it was read. All three are empty if there is no such copy.
 	CopyIn     string        `json:"copyIn,omitempty"`

@@ -62,7 +62,7 @@ func (report *Report) Summarize(view View, now time.Time) Summary {
 		}
 		found := report.findingsOf(v, h, view.IsVerbose)
 		for _, f := range found {
-			f.subject = labelOf(v, byClaim[claimKey(v)], view.Namespace)
+			f.subject = LabelOf(v, byClaim[claimKey(v)], view.Namespace)
 			all = append(all, f)
 		}
 		if len(found) > 0 && hasFailed(v) {
@@ -95,9 +95,9 @@ func (report *Report) Summarize(view View, now time.Time) Summary {
 
 func claimKey(s Status) string { return s.Namespace + "/" + s.Claim }
 
-// labelOf returns the name of a volume in messages. It includes the PersistentVolume if another volume is among those
+// LabelOf returns the name of a volume in messages. It includes the PersistentVolume if another volume is among those
 // that have had the same PVC.
-func labelOf(v Status, ofSameClaim []Status, namespace string) string {
+func LabelOf(v Status, ofSameClaim []Status, namespace string) string {
 	label := v.Claim
 	if namespace == "" {
 		label = claimKey(v)
@@ -136,6 +136,9 @@ func (report *Report) findingsOf(v Status, h headline, isVerbose bool) []finding
 		} else if d.withoutSet != "" && !isVerbose {
 			add("in a forced failover, "+d.withoutSet, missingSet, true)
 		}
+	}
+	if v.FirstCopy != nil && !h.isOutage {
+		add("its first copy has reached "+v.FirstCopy.String(), "", true)
 	}
 	expectsNoTransfers := h.isOutage || awaitsFailback(v)
 	for _, message := range v.messages() {

@@ -25,8 +25,8 @@ const markdownFormat = "markdown"
 
 const auditLegend = `## How to read this report
 
-* The requested RPO is the interval of the volume's mirror snapshots. The present RPO is the age of the data that a
-  forced failover would have used when this report was made. It includes the time that a transfer takes.
+* The requested RPO is the snapshot interval that the volume was protected with. The present RPO is the age of the data
+  that a forced failover would have used when this report was made. It includes the time of a transfer.
 * A verification compares a copy with its original, and says nothing about later writes.
 * A rehearsal has succeeded when it has created PVCs from the copies, and a failover when the volumes are writable in
   the receiving cluster. The commands don't see whether an application has started from them.
@@ -92,10 +92,11 @@ func (a *audit) volumes(volumes []status.Status) {
 	concerned := map[string][]string{}
 	byClaim := volume.GroupBy(volumes, func(v status.Status) string { return v.Claim })
 	for _, v := range volumes {
-		name := labelOf(v, byClaim[v.Claim], v.Namespace)
+		name := status.LabelOf(v, byClaim[v.Claim], v.Namespace)
 		rows = append(rows, []string{
-			name, string(v.State), cmp.Or(strings.Join(v.Primary, ", "), "none seen"), cmp.Or(v.Interval, "none seen"),
-			a.presentRPO(v), describeVerification(v.Verification), describePoints(v.RecoveryPoints),
+			name, string(v.State), cmp.Or(strings.Join(v.Primary, ", "), "none seen"),
+			cmp.Or(v.PromisedInterval, "none seen"), a.presentRPO(v),
+			describeVerification(v.Verification), describePoints(v.RecoveryPoints),
 		})
 		for _, finding := range findingsOf(v) {
 			if concerned[finding] == nil {
