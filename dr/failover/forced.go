@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/journal"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -95,10 +96,12 @@ func (f *forcedFailover) deliver(ctx context.Context, t *promotion) error {
 
 	// forced_promote.go: if more data has arrived since the choice, promote renews it with Choice.Renew. It hides an
 	// image that is going to be rewritten, so a pod can mount any other one as soon as it is primary.
-	if !t.Image.IsPrimary() {
-		if err := f.promote(ctx, t); err != nil || f.DryRun {
+	if t.Image.IsPrimary() {
+		if err := observe.ReadImage(ctx, t.Side); err != nil {
 			return err
 		}
+	} else if err := f.promote(ctx, t); err != nil || f.DryRun {
+		return err
 	}
 	if err := finishPromotion(ctx, f.Runner, t.Side); err != nil {
 		return err
@@ -125,8 +128,6 @@ const (
 	peerTimeout = 20 * time.Second
 	// preparationTimeout is how long the volumes that could be promoted wait for the others to be recorded and saved.
 	preparationTimeout = 10 * time.Second
-	// answerValidity is how long it relies on the finding that no peer answers.
-	answerValidity = 3 * time.Second
 	// promotionTimeout is the time after which a promotion counts as stuck, if rbd-mirror still has the image open.
 	promotionTimeout = 20 * time.Second
 	// reportTimeout is long enough for rbd-mirror to renew its report and to store it.
@@ -149,6 +150,8 @@ type forcedFailover struct {
 	deletedNames sets.Set[types.NamespacedName]
 	// namespaces have the states of the volumes.
 	namespaces []*state.Namespace
+	// peers is set when the volumes have been read.
+	peers *peerWatch
 	// fence and handover are set when the user has agreed.
 	fence    *fence
 	handover *handover

@@ -20,6 +20,7 @@ import (
 
 // list reads the states of the volumes.
 func (f *forcedFailover) list(ctx context.Context, promotions []*promotion) error {
+	f.peers = watchPeers(ctx, volume.Destinations(volume.Filter(promotions, (*promotion).isCopy)))
 	var listings []*state.Listing
 	for _, t := range promotions {
 		listings = append(listings, t.Listing)

@@ -2,7 +2,6 @@ package failover
 
 import (
 	"context"
-	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -66,28 +65,6 @@ func findBlockers(ctx context.Context, images []*volume.Side) map[string]blocker
 		}
 		return nil
 	})
-	return blockers
-}
-
-// findHopeless is like findBlockers, but only returns the daemons that have no peer left to hear from.
-func findHopeless(ctx context.Context, images []*volume.Side) map[string]blocker {
-	// An image that doesn't answer must not hold up the others.
-	ctx, cancel := context.WithTimeout(ctx, preparationTimeout)
-	defer cancel()
-	// Asking the peers takes a few seconds if they are gone, so it goes on while the images are read.
-	var asking sync.WaitGroup
-	areGone := map[string]*bool{}
-	for _, i := range images {
-		if areGone[i.RookNamespace] == nil {
-			answer := new(bool)
-			areGone[i.RookNamespace] = answer
-			// After an error, the daemon is still restarted if a promotion gets stuck.
-			asking.Go(func() { *answer, _ = rbd.PeersAreGone(ctx, i.Pool().Call) })
-		}
-	}
-	blockers := findBlockers(ctx, images)
-	asking.Wait()
-	maps.DeleteFunc(blockers, func(namespace string, _ blocker) bool { return !*areGone[namespace] })
 	return blockers
 }
 

@@ -32,8 +32,12 @@ func (f *forcedFailover) endSharedHistory(ctx context.Context, t *promotion) err
 	if !slices.ContainsFunc(t.Image.Snapshots, isPeersDemotion) {
 		return nil
 	}
-	return f.Change(ctx, t.Side, "end the history that it shares with the other cluster",
+	err := f.Change(ctx, t.Side, "end the history that it shares with the other cluster",
 		func() error { return t.Pool().ReplaceSnapshots(f.ForLongRequest(ctx), t.OpenName()) })
+	if err != nil {
+		return err
+	}
+	return readPromoted(ctx, t.Side)
 }
 
 // handToPods tells the user that the volume is ready, and removes what could delay its pods.

@@ -70,20 +70,20 @@ func (f *forcedFailover) prepareAll(ctx context.Context, promotions []*promotion
 	}
 	timeout, stop := context.WithTimeout(ctx, preparationTimeout)
 	defer stop()
-	blockers := findHopeless(ctx, copies)
+	defer f.peers.stop()
+	// An image that doesn't answer must not hold up the others.
+	blockers := findBlockers(timeout, copies)
+	f.peers.keepHopeless(timeout, blockers)
 	if len(blockers) == 0 {
 		return nil
 	}
-	asked := time.Now()
 	for _, t := range promotions {
 		select {
 		case <-t.prepared:
 		case <-timeout.Done():
 		}
 	}
-	if time.Since(asked) > answerValidity {
-		blockers = findHopeless(ctx, copies)
-	}
+	f.peers.keepHopeless(timeout, blockers)
 	f.fence.remove(ctx, blockers)
 	return nil
 }
@@ -133,8 +133,11 @@ func (f *forcedFailover) prepare(ctx context.Context, t *promotion) error {
 // can't mount either.
 func (f *forcedFailover) promote(ctx context.Context, t *promotion) error {
 	before := t.Image
-	if err := observe.ReadImage(ctx, t.Side); err != nil {
-		return err
+	// The promotion itself checks that a complete copy hasn't moved on, so only a further attempt has to read it.
+	if isFirstAttempt := t.stuckAt.IsZero(); !isFirstAttempt || t.found != rbd.CompleteCopy {
+		if err := observe.ReadImage(ctx, t.Side); err != nil {
+			return err
+		}
 	}
 	if t.Image.IsPrimary() {
 		return nil

@@ -162,6 +162,9 @@ func (f *restorer) promoteReceiver(ctx context.Context, t *restoreTask) error {
 			return err
 		}
 	}
+	if err := observe.ReadImage(ctx, t.To); err != nil {
+		return err
+	}
 	return finishPromotion(ctx, f.Runner, t.To)
 }
 

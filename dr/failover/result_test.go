@@ -78,7 +78,7 @@ func TestEachVolumeHasAResult(t *testing.T) {
 		"another client demotes an image after its forced promotion": {
 			prepare: func(c *drtest.Command) {
 				c.Before = func(_ *drtest.Site, text string) error {
-					if strings.Contains(text, "saved pool "+savedImageOf("a")) {
+					if text == "describe pool "+drtest.ImageOf("a") && c.West.Image("a").IsPrimary() {
 						c.West.RBD("mirror image demote pool/%s", drtest.ImageOf("a"))
 					}
 					return nil

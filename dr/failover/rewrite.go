@@ -216,13 +216,14 @@ func writeSaved(ctx context.Context, r *run.Runner, d *delivery, saved *rbd.Save
 	return err
 }
 
-// reveal lets pods mount a primary image that has the chosen state, and removes the saved image. It reads the image
-// again, because its snapshots and its size can have changed.
+// reveal lets pods mount a primary image that has the chosen state, and removes the saved image. It reads a hidden
+// image again, because its snapshots and its size can have changed.
 func reveal(ctx context.Context, r *run.Runner, d *delivery) error {
 	if _, err := readLeftover(ctx, d); err != nil {
 		return err
 	}
-	if err := change.EndRecovery(ctx, r, d.Side); err != nil {
+	wasHidden := d.Image.IsHidden
+	if err := change.EndRecovery(ctx, r, d.Side); err != nil || !wasHidden {
 		return err
 	}
 	return readPromoted(ctx, d.Side)
@@ -257,17 +258,22 @@ func checkSavedExists(ctx context.Context, s *volume.Side) error {
 	return err
 }
 
-// finishPromotion makes a primary image writable if its promotion was killed just before the end.
+// finishPromotion makes a primary image writable if its promotion was killed just before the end. The image has just
+// been read.
 func finishPromotion(ctx context.Context, r *run.Runner, s *volume.Side) error {
-	if err := readPromoted(ctx, s); err != nil || !s.Image.HasReadOnlyFlag() {
+	if err := checkPromoted(s); err != nil || !s.Image.HasReadOnlyFlag() {
 		return err
 	}
 	// The promotion can also still be running.
 	if err := observe.CheckNoClient(ctx, s); err != nil {
 		return err
 	}
-	return r.Change(ctx, s, "finish an interrupted promotion",
+	err := r.Change(ctx, s, "finish an interrupted promotion",
 		func() error { return s.Pool().EndPromotion(ctx, s.OpenName()) })
+	if err != nil {
+		return err
+	}
+	return readPromoted(ctx, s)
 }
 
 // readPromoted reads an image that has been promoted, and refuses it if it is no longer primary.
@@ -275,6 +281,10 @@ func readPromoted(ctx context.Context, s *volume.Side) error {
 	if err := observe.ReadImage(ctx, s); err != nil {
 		return err
 	}
+	return checkPromoted(s)
+}
+
+func checkPromoted(s *volume.Side) error {
 	if !s.Image.IsPrimary() {
 		return obstacle.Refuse("another client has demoted or removed its image in %s after the promotion. Check "+
 			"volume status, and run this command again", s.Cluster.Name)
