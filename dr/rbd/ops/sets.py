@@ -6,7 +6,7 @@ import errno
 import json
 import threading
 import time
-from typing import Any
+from typing import Any, Optional
 
 import rados
 import rbd
@@ -84,7 +84,7 @@ def take_set(_: None, members: list[dict[str, Any]]) -> dict[str, Any]:
         fail_unless_locked(image, member["image"])
         return taken
 
-    def snapshot(member: dict[str, Any]) -> int | None:
+    def snapshot(member: dict[str, Any]) -> Optional[int]:
         try:
             with connection.cluster.open_ioctx(member["pool"]) as pool, \
                     never_waiting(pool, "mirror", ["snapshot", member["image"]]), \
