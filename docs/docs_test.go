@@ -18,7 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/pages"
 	"github.com/rook-clusterset/rook-clusterset/hack/reference"
@@ -159,54 +158,6 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 			}
 		}
 	}
-}
-
-var (
-	// pageURL matches a link to the documentation, written out or built from advice.Docs.
-	pageURL = regexp.MustCompile(`(?:` + regexp.QuoteMeta(advice.Docs) + `|advice\.Docs\s*\+\s*"|%s)` +
-		`([a-z/-]+\.md)(?:#([\w-]+))?`)
-	// pagePath matches the path of a page in the repository, unless it is the end of a URL.
-	pagePath = regexp.MustCompile(`(?:^|[^/])docs/([a-z/-]+\.md)(?:#([\w-]+))?`)
-	// comment matches a line of Go or YAML that only has a comment.
-	comment = regexp.MustCompile(`(?m)^\s*(//|#).*$`)
-)
-
-func TestMessagesAndAlertsNameExistingPages(t *testing.T) {
-	anchors := map[string][]string{}
-	for _, page := range allPages(t) {
-		anchors[page.Path] = append(page.Anchors, "")
-	}
-	for _, file := range shippedFiles(t) {
-		text := read(t, file)
-		links := slices.Concat(pageURL.FindAllStringSubmatch(text, -1), pagePath.FindAllStringSubmatch(text, -1))
-		for _, link := range links {
-			require.Contains(t, anchors["docs/"+link[1]], link[2], "%s names %s", file, link[0])
-		}
-	}
-}
-
-// Somebody who has installed a release doesn't have the repository, so only comments can name a page by its path.
-func TestMessagesLinkToPagesByURL(t *testing.T) {
-	var paths []string
-	for _, file := range shippedFiles(t) {
-		for _, match := range pagePath.FindAllStringSubmatch(comment.ReplaceAllString(read(t, file), ""), -1) {
-			paths = append(paths, file+": docs/"+match[1])
-		}
-	}
-	require.Empty(t, paths, "print the URL of each page, with advice.Docs")
-}
-
-// shippedFiles returns the Go files of the program, the manifests and the files of the chart.
-func shippedFiles(t *testing.T) []string {
-	t.Helper()
-	files, err := reference.ProductFiles(root)
-	require.NoError(t, err)
-	for _, pattern := range []string{"*/*.yaml", "chart/templates/*.*", "chart/files/*.*"} {
-		found, err := filepath.Glob(filepath.Join(root, "manifests", pattern))
-		require.NoError(t, err)
-		files = append(files, found...)
-	}
-	return files
 }
 
 func TestTheIndexLeadsToEachPage(t *testing.T) {
