@@ -18,15 +18,13 @@ import (
 // waits on its own, so a slow call for one never delays the next call for another. The first calls begin in the order
 // of the volumes. A volume that is still pending after the timeout is refused. A dry run doesn't wait.
 func Await[T volume.Item](ctx context.Context, r *Runner, timeout time.Duration, volumes []T, try func(T) error) error {
-	return awaitEach(ctx, r, timeout, volume.MaxParallel, volumes, try)
+	return awaitEach(ctx, r, timeout, make(chan struct{}, volume.MaxParallel), volumes, try)
 }
 
-// awaitEach is Await with at most limit calls at a time.
+// awaitEach is Await with a given semaphore. A volume only has one of its slots during a call.
 func awaitEach[T volume.Item](
-	ctx context.Context, r *Runner, timeout time.Duration, limit int, volumes []T, try func(T) error,
+	ctx context.Context, r *Runner, timeout time.Duration, slots chan struct{}, volumes []T, try func(T) error,
 ) error {
-	// A volume only has a slot during a call.
-	slots := make(chan struct{}, limit)
 	show := r.waitPrinter()
 	errs := make([]error, len(volumes))
 	var isCancelled atomic.Bool

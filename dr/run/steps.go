@@ -143,12 +143,22 @@ func runForEach[V volume.Item](ctx context.Context, r *Runner, volumes []V, stag
 	if isSlow := stage[0].IsSlow; isSlow != nil {
 		slow, volumes = volume.Filter(volumes, isSlow), slices.DeleteFunc(slices.Clone(volumes), isSlow)
 	}
+	// The slow volumes get the remaining slots when the others are done.
+	slots := make(chan struct{}, volume.MaxParallel)
+	for range volume.MaxParallel - maxParallelSlow {
+		slots <- struct{}{}
+	}
 	slowErr := make(chan error, 1)
-	go func() { slowErr <- awaitEach(ctx, r, r.Timeout, maxParallelSlow, slow, proceed) }()
-	return errors.Join(Await(ctx, r, r.Timeout, volumes, proceed), <-slowErr)
+	go func() { slowErr <- awaitEach(ctx, r, r.Timeout, slots, slow, proceed) }()
+	err := Await(ctx, r, r.Timeout, volumes, proceed)
+	for range volume.MaxParallel - maxParallelSlow {
+		<-slots
+	}
+	return errors.Join(err, <-slowErr)
 }
 
-// maxParallelSlow is small enough for both kinds of volumes together to fit into a toolbox of 256 MiB.
+// maxParallelSlow is the number of slow volumes that are worked on beside the others. It is small enough for both kinds
+// together to fit into a toolbox of 256 MiB.
 const maxParallelSlow = volume.MaxParallel / 4
 
 // ForVolume adapts a function that takes a Volume, so that it can be the Each function of a Step[V].

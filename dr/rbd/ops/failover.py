@@ -21,6 +21,7 @@ from ops.clones import CANNOT_CLONE_ERRORS, listed_name, options_like
 from ops.execution import Failure, fail_if_caller_is_gone
 from ops.images import metadata_value, mirror_snapshots
 from ops.objects import HEAD, all_objects, possible_objects, scan_objects
+from ops.omaps import omap
 from ops.pools import space_for_copy
 from ops.removal import make_writable, remove_image
 
@@ -203,6 +204,8 @@ def reveal(pool, name, alias):
     except rados.ObjectNotFound:
         return
     with rbd.Image(pool, alias, read_only=True) as image:
-        if {"id": image.id(), "name": name} in list(rbd.RBD().list2(pool)):
+        # The value begins with its length.
+        key = "name_" + name
+        if omap(pool, "rbd_directory", [key]).get(key, "")[4:] == image.id():
             pool.write_full("rbd_id." + name, encoded_id)
     pool.remove_object("rbd_id." + alias)
