@@ -61,7 +61,7 @@ func (p *recipe) submarinerSteps() []rig.Step {
 	steps := []rig.Step{
 		rig.NewStep("clusters", "Submariner connects two clusters with the same networks, and east has two gateways",
 			s.start),
-		rig.NewStep("install", "the README's commands install rook-clusterset in west", s.install),
+		rig.NewStep("install", "the documented commands install rook-clusterset in west", s.install),
 		rig.NewStep("ceph", "east has a Ceph cluster at ClusterIPs, and west a new one at global IPs", s.createCeph),
 		rig.NewStep("routes", "the quick start installs it in east, and tests the addresses without a restart",
 			s.testRoutes),
