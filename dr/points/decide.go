@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -150,6 +151,10 @@ func chooseTogether(subjects []*subject, now time.Time) []choice {
 // returns false unless the policy needs that point.
 func (s *subject) dueCandidate() (candidate, bool) {
 	next, exists := findCandidate(s.memory.succession.complete(s.From.Image), s.To.Image, s.memory.baseline)
+	// A part of a set has the time of its set. With its own, which is a moment later, it could be kept twice.
+	if i := slices.IndexFunc(s.Parts, func(part group.Part) bool { return part.Snapshot == next.snapshot }); i >= 0 {
+		next.time = s.Parts[i].Time
+	}
 	return next, exists && s.memory.baseline.imageID != "" && s.policy.needsPoint(s.points.lastRegular(), next.time)
 }
 

@@ -242,3 +242,25 @@ func TestGroupKeepsGettingSetsWithoutRoomForAnOverwrite(t *testing.T) {
 		g.requirePoints("04:00")
 	})
 }
+
+func TestSetIsNotKeptAgainAsAnOrdinaryPoint(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := withGroup(w, "9x1s")
+		// Ceph stamps the snapshots a moment after the instant of their set.
+		g.edit = func(_ string, v *points.Volume) {
+			for i := range v.Parts {
+				v.Parts[i].Time = v.Parts[i].Time.Add(-2 * time.Second)
+			}
+		}
+		g.until("01:15")
+		for range 3 {
+			time.Sleep(10 * time.Second)
+			g.round()
+		}
+		kept := w.West.PointsOf("a")
+		require.Len(t, kept, 3)
+		for _, p := range kept {
+			require.False(t, p.IsWithoutSet, p.Time)
+		}
+	})
+}
