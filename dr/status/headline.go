@@ -174,11 +174,15 @@ func (report *Report) describeProtection() []string {
 	}
 	if len(report.Unknown) > 0 {
 		verdict += " The list may be incomplete."
+	} else if failed == 0 && slices.ContainsFunc(protected, lacksSet) {
+		verdict += " A consistency group has no complete set yet, so its copies may not fit together."
 	} else if age, isKnown := longestRPO(protected); isKnown && failed == 0 {
 		verdict += fmt.Sprintf(" A disaster would now lose up to %s of data.", duration.HumanDuration(age))
 	}
 	return []string{verdict}
 }
+
+func lacksSet(v Status) bool { return v.Group != nil && v.Group.AgeSeconds == nil }
 
 func longestRPO(volumes []Status) (longest time.Duration, isKnown bool) {
 	for _, v := range volumes {

@@ -186,7 +186,7 @@ func TestOutageFitsOnAScreenAlthoughEachVolumeHasAProblem(t *testing.T) {
 		}
 		s := screenOf(t, report, output.Flags{})
 		require.LessOrEqual(t, len(s.lines()), screenLines)
-		require.Contains(t, s.words(), "--verbose shows 195 more messages")
+		require.Contains(t, s.words(), "--verbose shows 196 more messages")
 		for _, flags := range []output.Flags{{Verbose: true}, {Format: output.Wide}} {
 			require.Regexp(t, `(?m)^namespace-39 +data-postgresql-4 `, screenOf(t, report, flags))
 		}
@@ -203,5 +203,14 @@ func TestStatusSaysWhyAnAgentCannotReadItsPeer(t *testing.T) {
 		s := look(w).words()
 		require.Equal(t, 1, strings.Count(s, "the key of east is refused"))
 		require.Equal(t, 1, strings.Count(s, "the key of west is refused"))
+	})
+}
+
+func TestVerdictHasNoRPOWhileAGroupHasNoSet(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		require.Regexp(t, `^All 2 volumes are protected\. A consistency group has no complete set yet`, look(w).words())
+		g.Pass(12*time.Minute, nil)
+		require.Regexp(t, `^All 2 volumes are protected\. A disaster would now lose up to`, look(w).words())
 	})
 }
