@@ -362,7 +362,11 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 	for _, m := range leaving {
 		say(m, "will move to %s", m.To.Cluster.Name)
 	}
-	return f.RequireConfirmation(fmt.Sprintf("Fail %s over to %s?", volumes, moves[0].To.Cluster.Name))
+	question := fmt.Sprintf("Fail %s over to %s?", volumes, moves[0].To.Cluster.Name)
+	if f.choices.WaitsForStop {
+		question = "The move waits for you to stop the application. " + question
+	}
+	return f.RequireConfirmation(question)
 }
 
 func (f *plannedFailover) awaitSourcesUnused(ctx context.Context, moves []*move) error {

@@ -20,9 +20,9 @@ func failbackCommand() *cobra.Command {
 		Long: "End a disaster. Give the same two contexts as for the forced failover: first the cluster that was " +
 			"lost and has returned, and then the one that took over.\n" +
 			"The command asks for confirmation, discards the outdated images in RETURNED, and waits for new copies " +
-			"while the application keeps running. It then tells you when to stop the application, and moves the " +
-			"volumes to RETURNED without losing any data. That is the same as volume resync, followed by volume " +
-			"failover --wait-for-stop.\n" +
+			"while the application keeps running. With -A, it asks again before the move. It then tells you when " +
+			"to stop the application, and moves the volumes to RETURNED without losing any data. That is the same " +
+			"as volume resync, followed by volume failover --wait-for-stop.\n" +
 			"It only discards an image if the records in SURVIVOR show that this cluster took the volume over. If " +
 			"both clusters have done so, or neither, choose the version to keep with volume resync --discard. " +
 			"Volumes that no forced failover has moved stay where they are.",
