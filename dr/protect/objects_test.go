@@ -88,7 +88,7 @@ func restoreInWest(w *drtest.World, adapt func(*corev1.PersistentVolumeSpec)) {
 	csi.Driver, csi.VolumeAttributes["clusterID"] = "west.rbd.csi.ceph.com", "rook-west"
 	csi.VolumeHandle = rbd.Handle{ClusterID: "rook-west", PoolID: 2, UUID: drtest.UUIDOf("a")}.String()
 	csi.NodeStageSecretRef = &corev1.SecretReference{Name: "node-of-west", Namespace: "rook-west"}
-	csi.ControllerPublishSecretRef = nil
+	csi.ControllerPublishSecretRef, csi.NodePublishSecretRef, csi.NodeExpandSecretRef = nil, nil, nil
 	adapt(&pv.Spec)
 	w.West.Add(pv, claim)
 }

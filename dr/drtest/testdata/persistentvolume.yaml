@@ -29,5 +29,7 @@ spec:
       storage.kubernetes.io/csiProvisionerIdentity: 1798548497232-1885-$SITE.rbd.csi.ceph.com
     controllerExpandSecretRef: {name: provisioner-of-$SITE, namespace: rook-$SITE}
     controllerPublishSecretRef: {name: provisioner-of-$SITE, namespace: rook-$SITE}
+    nodeExpandSecretRef: {name: provisioner-of-$SITE, namespace: rook-$SITE}
+    nodePublishSecretRef: {name: provisioner-of-$SITE, namespace: rook-$SITE}
     nodeStageSecretRef: {name: node-of-$SITE, namespace: rook-$SITE}
 status: {phase: Bound}
