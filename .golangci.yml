@@ -243,6 +243,7 @@ linters:
             - github.com/rook-clusterset/rook-clusterset/dr/rbd
             - github.com/rook-clusterset/rook-clusterset/dr/records
             - github.com/rook-clusterset/rook-clusterset/dr/run
+            - github.com/rook-clusterset/rook-clusterset/dr/toolbox
             - github.com/rook-clusterset/rook-clusterset/dr/volume
           deny:
             - {pkg: github.com/rook-clusterset/rook-clusterset, desc: "the operations write to the journal, which knows none of them"}

@@ -179,6 +179,7 @@ func TestThirdClusterIsTheOnlyCause(t *testing.T) {
 			clear(w.Model.West.Images)
 			w.Model.East.Peer, w.Model.West.Peer = w.Model.NewSite("north"), w.Model.NewSite("south")
 		})
+		//nolint:dupword // The pool is named pool.
 		const cause = "pool pool in east is connected to a cluster other than west. Check the contexts"
 		for _, do := range []drtest.Action{drtest.RunProtect, drtest.ToWest, drtest.FailBack, drtest.RunUnprotect} {
 			require.Equal(t, "Nothing has changed. error: a, b: "+cause,

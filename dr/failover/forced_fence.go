@@ -107,7 +107,8 @@ func (f *fence) recordRuns(ctx context.Context, s *volume.Side) {
 			continue
 		}
 		if err := recordRun(ctx, pool); err != nil {
-			f.Warn("the consistency groups in pool %s that fail over later won't get their sets: %v", pool.PoolName, err)
+			f.Warn("the consistency groups in pool %s that fail over later won't get their sets: %v",
+				pool.PoolName, err)
 		}
 	}
 }

@@ -281,7 +281,8 @@ func TestGroupKeepsToItsSetIfMoreArrivesAfterTheQuestion(t *testing.T) {
 			}
 			if err := drtest.ForceWest(c); sets == 1 {
 				require.NoError(t, err)
-				drtest.RequireData(t, newest["a"], w.West.ReadImage(w.West.DiscardedPointsOf("a")[0].Image), "discarded")
+				discarded := w.West.DiscardedPointsOf("a")[0]
+				drtest.RequireData(t, newest["a"], w.West.ReadImage(discarded.Image), "discarded")
 			} else {
 				require.ErrorContains(t, err, "no longer has the set")
 				require.False(t, w.West.IsMountable("a") || w.West.IsMountable("b"))

@@ -77,9 +77,9 @@ func killMirror(c drtest.Counter) {
 
 // withOwnScript gives east's agent a process of its own for the script, whose ID is in /run/agent.pid.
 func withOwnScript(c drtest.Counter) {
-	c.OfEast.Local = rbd.NewSession(func(ctx context.Context, stdin io.Reader, stdout io.Writer, command ...string) error {
+	c.OfEast.Local = rbd.NewSession(func(ctx context.Context, in io.Reader, out io.Writer, command ...string) error {
 		wrapper := []string{"sh", "-c", `echo $$ >/run/agent.pid; exec "$@"`, "sh"}
-		return c.East.Ceph.(drtest.RealCeph).Stream(ctx, stdin, stdout, append(wrapper, command...)...)
+		return c.East.Ceph.(drtest.RealCeph).Stream(ctx, in, out, append(wrapper, command...)...)
 	}).Call
 }
 
@@ -101,9 +101,9 @@ func TestForcedFailoverOfAGroupKeepsTheOrderOfTheKernelsWrites(t *testing.T) {
 	c := drtest.StartRelease(t, drtest.CloningRelease()).WithCounter("1d")
 	c.Period = 0
 	withOwnScript(c)
-	disturbances := make([]func(drtest.Counter), *cuts)
+	disturbances := make([]func(drtest.Counter), *cuts+*cuts/4)
 	for i := range *cuts / 4 {
-		disturbances = append(disturbances, []func(drtest.Counter){killMirror, killAgent}[i%2])
+		disturbances[*cuts+i] = []func(drtest.Counter){killMirror, killAgent}[i%2]
 	}
 	last, withSet := 0, 0
 	for attempt, disturbance := range disturbances {

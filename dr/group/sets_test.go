@@ -65,7 +65,7 @@ func TestSetsTakeThePlaceOfScheduledSnapshotsAndNeedNoRoom(t *testing.T) {
 			g.WriteAll(time.Now().Format(time.TimeOnly))
 			require.Less(t, time.Since(newestSet(g)), 5*time.Minute+30*time.Second)
 		})
-		require.Len(t, w.East.Image("b").Snapshots, before+12, "the shortest interval counts, and nothing else is taken")
+		require.Len(t, w.East.Image("b").Snapshots, before+12, "only the shortest interval counts")
 		require.Empty(t, w.West.PointsOf("a"))
 		for who, s := range g.Statuses("b") {
 			require.Equal(t, status.Protected, s.State, who, s.Problems)

@@ -16,7 +16,8 @@ const (
 	maxOffset = 5 * time.Minute
 	// fallbackLead is how long before the fallback a set stops waiting for a slow member, so that it comes first.
 	fallbackLead = 30 * time.Second
-	// userSnapshotPatience is how long a set waits for a new user snapshot to go away, as that of a VolumeSnapshot does.
+	// userSnapshotPatience is how long a set waits for a new user snapshot to go away, as that of a VolumeSnapshot
+	// does.
 	userSnapshotPatience = 15 * time.Second
 )
 
@@ -40,7 +41,8 @@ type Member struct {
 func (m Member) IsAtSet() bool { return !m.Last.Set.IsZero() && m.Image.Newest().ID <= m.Last.Snapshot }
 
 func (m Member) hasNewUserSnapshot() bool {
-	return slices.ContainsFunc(m.Image.UserSnapshots, func(s rbd.UserSnapshot) bool { return s.ID > m.Image.Newest().ID })
+	isNew := func(s rbd.UserSnapshot) bool { return s.ID > m.Image.Newest().ID }
+	return slices.ContainsFunc(m.Image.UserSnapshots, isNew)
 }
 
 // HoldsUp returns whether the next set should wait for this member. due is when that set became due. A member that is

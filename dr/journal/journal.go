@@ -27,8 +27,8 @@ func Begin(ctx context.Context, o *run.Options, kind records.OperationKind, from
 		return func() {}
 	}
 	c := &command{
-		Operation: records.Operation{Kind: kind, From: from, To: to, Began: time.Now().UTC()},
-		changed:   map[string]bool{},
+		Kind: kind, From: from, To: to, Began: time.Now().UTC(),
+		changed: map[string]bool{},
 	}
 	confirm, ask := o.Confirm, o.Ask
 	o.AfterRun = c.noteRun
@@ -46,7 +46,7 @@ func Begin(ctx context.Context, o *run.Options, kind records.OperationKind, from
 		c.Ended = time.Now().UTC()
 		// A command that the user has interrupted leaves a record too.
 		ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), writeTimeout,
-			fmt.Errorf("Ceph didn't answer within %s", writeTimeout))
+			fmt.Errorf("no answer from Ceph within %s", writeTimeout))
 		defer cancel()
 		// The command has failed for a missing toolbox, and says so itself.
 		if err := writeAll(ctx, c.byPool()); err != nil && !errors.Is(err, toolbox.ErrMissing) {

@@ -48,13 +48,13 @@ func TestRecordOfARehearsalOutlivesItAndTheOtherSite(t *testing.T) {
 		w.Disaster()
 		report := w.Statuses()
 		data := c.Report.Results[0].DataTime
-		require.Equal(t, []journal.Entry{{StoredIn: []string{"west"}, Operation: records.Operation{
-			Kind: records.RehearsalKind, Namespace: "shop", From: "east", To: "west", Began: began.UTC(), Ended: ended,
-			Outcome: "succeeded", OldestData: data, VolumeCount: 2,
+		require.Equal(t, []journal.Entry{{
+			StoredIn: []string{"west"}, Kind: records.RehearsalKind, Namespace: "shop", From: "east", To: "west",
+			Began: began.UTC(), Ended: ended, Outcome: "succeeded", OldestData: data, VolumeCount: 2,
 			Volumes: []records.OperationVolume{
 				{Claim: "a", Outcome: "succeeded", Data: data}, {Claim: "b", Outcome: "succeeded", Data: data},
 			},
-		}}}, report.Journal.Entries)
+		}}, report.Journal.Entries)
 		require.Len(t, report.Journal.Unread, 1)
 		var text bytes.Buffer
 		require.Error(t, plugin.PrintStatus(&text, &output.Flags{}, "shop", report))

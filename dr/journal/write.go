@@ -19,7 +19,7 @@ type pool struct {
 }
 
 func poolOf(s *volume.Side) pool {
-	return pool{Location: volume.Location{RookNamespace: s.RookNamespace, PoolName: s.PoolName}, cluster: s.Cluster}
+	return pool{RookNamespace: s.RookNamespace, PoolName: s.PoolName, cluster: s.Cluster}
 }
 
 // writeAll writes to all pools at the same time, and returns when the context ends even if a request doesn't.

@@ -1,11 +1,10 @@
 package points
 
 import (
-	"math/rand"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
-	"testing/quick"
 	"time"
 	"unicode"
 
@@ -67,11 +66,11 @@ func firstOfLastPeriods(history []time.Time, tier Tier) []time.Time {
 }
 
 func TestRetentionOfRandomHistories(t *testing.T) {
-	holds := func(seed int64) bool {
-		random := rand.New(rand.NewSource(seed))
+	holds := func(seed uint64) bool {
+		random := rand.New(rand.NewPCG(seed, 0))
 		policy, total := Policy{Mode: Listed}, 0
-		for hours := 1; len(policy.Tiers) == 0 || random.Intn(2) == 0; hours += 1 + random.Intn(9) {
-			tier := Tier{Count: 1 + random.Intn(6), Apart: time.Duration(hours) * time.Hour}
+		for hours := 1; len(policy.Tiers) == 0 || random.IntN(2) == 0; hours += 1 + random.IntN(9) {
+			tier := Tier{Count: 1 + random.IntN(6), Apart: time.Duration(hours) * time.Hour}
 			policy.Tiers, total = append(policy.Tiers, tier), total+tier.Count
 		}
 		// The second volume has the same history, but runs out of room halfway.
@@ -79,7 +78,7 @@ func TestRetentionOfRandomHistories(t *testing.T) {
 		var history []time.Time
 		var guaranteed List
 		for at, step := friday, 0; step < 80; step++ {
-			at = at.Add(time.Duration(1+random.Intn(200)) * time.Minute)
+			at = at.Add(time.Duration(1+random.IntN(200)) * time.Minute)
 			history = append(history, at)
 			roomy.receive(at, false)
 			if tight.receive(at, step >= 40); step < 40 {
@@ -101,7 +100,9 @@ func TestRetentionOfRandomHistories(t *testing.T) {
 		}
 		return true
 	}
-	require.NoError(t, quick.Check(holds, &quick.Config{MaxCount: 200, Rand: rand.New(rand.NewSource(1))}))
+	for seed := range uint64(200) {
+		require.True(t, holds(seed), "seed %d", seed)
+	}
 }
 
 func TestDiscardedStatesOnlyExpireWithTheRegularPointsOfTheirTime(t *testing.T) {
@@ -146,8 +147,8 @@ func TestWhichPointsTheDefaultReplaces(t *testing.T) {
 			old := pointOf(friday)
 			old.RequestedBy = c.requester
 			s.points = List{old}
-			for hour := range time.Duration(8 * 24) {
-				s.receive(friday.Add(hour*time.Hour), false)
+			for hour := range 8 * 24 {
+				s.receive(friday.Add(time.Duration(hour)*time.Hour), false)
 			}
 			require.Equal(t, c.isSpared, slices.Contains(s.points, old))
 		})

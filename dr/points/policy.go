@@ -139,7 +139,8 @@ func (p Policy) span() time.Duration {
 	var span time.Duration
 	for _, t := range p.Tiers {
 		// A Duration ends after 292 years.
-		span = max(span, min(time.Duration(t.Count), math.MaxInt64/t.Apart)*t.Apart)
+		count := min(int64(t.Count), int64(math.MaxInt64/t.Apart))
+		span = max(span, time.Duration(count)*t.Apart)
 	}
 	return span
 }

@@ -53,10 +53,10 @@ func idleRound(tb testing.TB, count int) func() {
 			Pair: v.Pair, IsStandby: true, IsFollowing: true, PeerImages: peerImages,
 			Members: []volume.Location{v.To.Location},
 		})
-		for hoursAgo := range time.Duration(pointsOfEach) {
-			at := now.Truncate(time.Hour).Add(-hoursAgo * time.Hour)
+		for hoursAgo := range pointsOfEach {
+			at := now.Truncate(time.Hour).Add(-time.Duration(hoursAgo) * time.Hour)
 			if hoursAgo >= 24 {
-				at = now.Truncate(24 * time.Hour).Add((23 - hoursAgo) * 24 * time.Hour)
+				at = now.Truncate(24 * time.Hour).Add(time.Duration(23-hoursAgo) * 24 * time.Hour)
 			}
 			p := records.Point{
 				Image: points.ImageName(v.To.ImageName, at), Time: at, Set: at, RequestedBy: records.ByDefault,

@@ -10,7 +10,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-
 func TestSchedulesHaveAStartTime(t *testing.T) {
 	t.Parallel()
 	drtest.WithEachCeph(t, func(t *testing.T, w *drtest.World) {

@@ -39,7 +39,8 @@ func WarnOfPartialGroups(ctx context.Context, r *run.Runner, sides []*volume.Sid
 		if len(missing) == 0 {
 			return
 		}
-		if annotations, _ := observe.GroupAnnotations(ctx, selected[0]); annotations.IsGroup(len(selected) + len(missing)) {
+		annotations, _ := observe.GroupAnnotations(ctx, selected[0])
+		if annotations.IsGroup(len(selected) + len(missing)) {
 			slices.Sort(missing)
 			r.Warn("namespace %s is a consistency group, but the command leaves out these volumes of it: %s", namespace,
 				reason.Shorten(strings.Join(missing, ", "), maxListBytes))

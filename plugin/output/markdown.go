@@ -43,14 +43,14 @@ func (m *Markdown) Block(format string, values ...any) { m.Line(format+"\n", val
 func (m *Markdown) Table(columns []string, rows [][]string) {
 	addRow := func(cells []string) {
 		for _, cell := range cells {
-			m.WriteString("| " + escapeMarkdown(cell) + " ")
+			fmt.Fprintf(m, "| %s ", escapeMarkdown(cell))
 		}
-		m.WriteString("|\n")
+		m.Line("|")
 	}
 	addRow(columns)
-	m.WriteString(strings.Repeat("|---", len(columns)) + "|\n")
+	m.Line(strings.Repeat("|---", len(columns)) + "|")
 	for _, row := range rows {
 		addRow(row)
 	}
-	m.WriteString("\n")
+	m.Line("")
 }

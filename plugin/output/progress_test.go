@@ -26,7 +26,7 @@ func TestProgressInAFileIsALineEveryThirtySeconds(t *testing.T) {
 		work(29, "short")
 		work(29, "short")
 		work(80, "long")
-		require.Equal(t, "long.\nlong.\n", printed.String())
+		require.Equal(t, strings.Repeat("long.\n", 2), printed.String())
 	})
 }
 

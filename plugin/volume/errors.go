@@ -15,7 +15,7 @@ func mergeErrors(errs []error) []error {
 	var causes []error
 	labels := map[string][]string{}
 	for _, err := range errs {
-		cause, label := causeOf(err)
+		label, cause := causeOf(err)
 		known, isKnown := labels[cause.Error()]
 		if !isKnown {
 			causes = append(causes, cause)
@@ -30,18 +30,18 @@ func mergeErrors(errs []error) []error {
 	return causes
 }
 
-// causeOf splits an error into its cause and the label of its volume, if that is worth naming.
-func causeOf(err error) (cause error, label []string) {
+// causeOf splits an error into the label of its volume, if that is worth naming, and its cause.
+func causeOf(err error) (label []string, cause error) {
 	unreadable, isUnreadable := errors.AsType[obstacle.UnreadableError](err)
 	if isUnreadable && errors.Is(unreadable, toolbox.ErrMissing) {
 		// The request that has failed doesn't matter.
 		if reason := errors.Unwrap(unreadable.Err); reason != nil {
-			return fmt.Errorf("ask Ceph in %s: %w", unreadable.Cluster, reason), nil
+			return nil, fmt.Errorf("ask Ceph in %s: %w", unreadable.Cluster, reason)
 		}
 	}
 	//nolint:errorlint // A wrapped Failure is part of another message.
 	if failure, isOfVolume := err.(volume.Failure); isOfVolume {
-		return failure.Err, []string{failure.Volume.Label}
+		return []string{failure.Volume.Label}, failure.Err
 	}
-	return err, nil
+	return nil, err
 }

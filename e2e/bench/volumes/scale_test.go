@@ -189,8 +189,10 @@ func (l *modelPool) addPoints(claimName string) {
 		if i >= 24 {
 			age = time.Duration(i-23) * 24 * time.Hour
 		}
-		p := records.Point{Volume: drtest.ImageOf(claim.Name), Namespace: claim.Namespace, Used: copied.Size}
-		p.Time = rbd.ParseTime(copied.Created).Add(-age)
+		p := records.Point{
+			Volume: drtest.ImageOf(claim.Name), Namespace: claim.Namespace, Used: copied.Size,
+			Time: rbd.ParseTime(copied.Created).Add(-age),
+		}
 		p.Image, p.Set = points.ImageName(p.Volume, p.Time), p.Time
 		p.Kept = rbd.Kept{ID: west.Create(p.Image, 1).ID, Snapshot: 1, ParentSnapshot: 1, Size: copied.Size}
 		records.Points.Set(omapOf(west, records.Points.Object), p.Image, p)

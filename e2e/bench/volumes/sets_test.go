@@ -47,7 +47,7 @@ type groupedSite struct {
 	groups         [][]string
 	ofEast, ofWest *agent.Agent
 	// days counts the sets that takeSets has asked for.
-	days time.Duration
+	days int
 }
 
 func namespaceOf(group int) string { return fmt.Sprintf("team%02d", group) }
@@ -150,7 +150,7 @@ func (s *groupedSite) takeSets() {
 		firstMembers, before[members[0]] = append(firstMembers, members[0]), s.East.Image(members[0]).Newest().ID
 	}
 	s.days++
-	now := time.Now().Add(s.days * 24 * time.Hour)
+	now := time.Now().Add(time.Duration(s.days) * 24 * time.Hour)
 	s.awaitEach("each group has got a set", firstMembers, func(name string) bool {
 		require.NoError(s.T, s.ofEast.TakeSets(s.T.Context(), now))
 		return s.East.Image(name).Newest().ID != before[name]
