@@ -832,6 +832,48 @@ data:
                 "mode": "multi"
               }
             }
+          },
+          {
+            "id": 11,
+            "type": "timeseries",
+            "title": "Time since the last rehearsal",
+            "description": "A namespace only appears once volume rehearse has succeeded for it.",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "${datasource}"
+            },
+            "gridPos": {
+              "x": 0,
+              "y": 24,
+              "w": 24,
+              "h": 8
+            },
+            "fieldConfig": {
+              "defaults": {
+                "unit": "s"
+              },
+              "overrides": []
+            },
+            "targets": [
+              {
+                "refId": "A",
+                "datasource": {
+                  "type": "prometheus",
+                  "uid": "${datasource}"
+                },
+                "expr": "time() - max by (namespace, exported_namespace) (rook_clusterset_rehearsal_timestamp_seconds)",
+                "legendFormat": "{{exported_namespace}} {{namespace}}"
+              }
+            ],
+            "options": {
+              "legend": {
+                "displayMode": "list",
+                "placement": "bottom"
+              },
+              "tooltip": {
+                "mode": "multi"
+              }
+            }
           }
         ]
       }
