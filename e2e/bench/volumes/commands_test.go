@@ -185,6 +185,8 @@ func (s *commandSite) compareRestores() {
 	s.report("restore", measured, timeOf(func() {
 		s.moveByHand(s.East, s.West)
 		s.runClient(s.West, "write", good)
+		// rbd-mirror doesn't begin to follow an image that has already been demoted again.
+		s.forAll(func(name string) { s.send("snapshot", s.West, s.East, name) })
 		s.moveByHand(s.West, s.East)
 	}))
 	s.requireMoved(s.East)
