@@ -3,6 +3,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/journal"
@@ -58,6 +60,7 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 		s.apart(ctx, (*rehearser).readingSteps)
 		s.together(ctx, run.Step[*rehearsedVolume]{Name: "choose the volumes", All: s.choose})
 		s.apart(ctx, (*rehearser).checkingSteps)
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.warnOfMissingSets})
 		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.settleDoubts})
 		s.finish(ctx, (*rehearser).cloningSteps)
 		return nil
@@ -135,19 +138,34 @@ func (r rehearser) cloningSteps() []run.Step[*rehearsedVolume] {
 	}
 }
 
-// chooseData finds out whether the volumes are a consistency group, and warns if that wouldn't get a set in a disaster.
+// chooseData finds out whether the volumes are a consistency group, and what a forced failover would give them.
 func (r rehearser) chooseData(ctx context.Context, volumes []*rehearsedVolume) error {
 	err := chooseStates(ctx, volumes, state.Wish{})
 	for _, v := range volumes {
 		// The rehearsal takes snapshots of its own.
 		v.point = records.Point{}
+	}
+	return err
+}
+
+// warnOfMissingSets warns once of the consistency groups that wouldn't get a set in a disaster.
+func (s *site) warnOfMissingSets(_ context.Context, volumes []*rehearsedVolume) error {
+	var first string
+	affected := sets.New[string]()
+	for _, v := range volumes {
 		for _, doubt := range v.choice.Doubts {
 			if doubt.Kind == volume.NoSetDoubt {
-				r.Warn("in a forced failover at this moment, %s.", doubt.Text)
+				first = cmp.Or(first, doubt.Text)
+				affected.Insert(v.Key.Namespace)
 			}
 		}
 	}
-	return err
+	if affected.Len() == 1 {
+		s.Warn("in a forced failover at this moment, %s.", first)
+	} else if affected.Len() > 1 {
+		s.Warn("in a forced failover at this moment, %s. In all, %d groups have no set.", first, affected.Len())
+	}
+	return nil
 }
 
 // checkTarget refuses a namespace in which a real failover needs the names of PVCs.

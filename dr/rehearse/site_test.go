@@ -125,3 +125,13 @@ func TestWholeSiteAsOfLeavesOutANamespaceWithoutPoints(t *testing.T) {
 		drtest.RequireData(t, good.Data, clone[:len(good.Data)], "the clone")
 	})
 }
+
+func TestWholeSiteWarnsOnceOfGroupsWithoutASet(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		withSite(w.WithDefaults(), "one/a", "one/b", "two/c", "two/d")
+		c := w.Command()
+		c.Must(drtest.RehearseAll)
+		require.Equal(t, 1, strings.Count(c.Output(), "in a forced failover at this moment"))
+		require.Contains(t, c.Output(), "In all, 2 groups have no set.")
+	})
+}
