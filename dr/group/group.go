@@ -37,9 +37,9 @@ type Annotations []string
 // together with.
 func (a Annotations) IsGroup(members int) bool { return members > 1 && !slices.Contains(a, off) }
 
-// MaxSize is the number of volumes above which a group needs an admin's consent, because a set would then make the
-// application wait for more than five seconds. make bench-groups measures that.
-const MaxSize = 30
+// MaxSize is the number of volumes above which a group needs an admin's consent, because a set might then make the
+// application wait for more than five seconds. It is the largest size for which make bench-groups has ruled that out.
+const MaxSize = 160
 
 // OptOut ends a message about a namespace that can't get sets.
 const OptOut = "If its volumes needn't fit together after a disaster, annotate the namespace with " +
@@ -50,7 +50,7 @@ func (a Annotations) CheckSize(members int) error {
 	if members <= MaxSize || slices.Contains(a, on) {
 		return nil
 	}
-	return obstacle.Refuse("the namespace has %d protected volumes, and a set of more than %d can make their writes "+
+	return obstacle.Refuse("the namespace has %d protected volumes, and a set of more than %d may make their writes "+
 		"wait for over five seconds. To accept that, annotate the namespace with %s=true. %s", members, MaxSize,
 		v1alpha1.ConsistencyGroupAnnotation, OptOut)
 }
