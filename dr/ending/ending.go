@@ -3,11 +3,11 @@
 package ending
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Hook returns the result and the next step of one command, for the volumes that have succeeded.
@@ -45,7 +45,7 @@ func Of(o run.Options, report run.Report, hook Hook) advice.Text {
 	}
 	if succeeded > 0 && hook != nil {
 		parts = append(parts,
-			hook(Success{Volumes: volumes(succeeded), HasChanged: report.HasWritten, selection: o.Arguments()}))
+			hook(Success{Volumes: volume.Count(succeeded), HasChanged: report.HasWritten, selection: o.Arguments()}))
 	}
 	if hasFailed && report.HasWritten {
 		parts = append(parts,
@@ -61,11 +61,4 @@ func count(report run.Report, outcome run.Outcome) (n int) {
 		}
 	}
 	return n
-}
-
-func volumes(n int) string {
-	if n == 1 {
-		return "1 volume"
-	}
-	return fmt.Sprintf("%d volumes", n)
 }

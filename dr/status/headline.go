@@ -80,11 +80,11 @@ func (report *Report) outageHeadline(lost, survivor Site, now time.Time) headlin
 		verdict += " " + describeCopies(survivor.Name, copies, len(waiting), now)
 	}
 	if len(takenOver) > 0 {
-		verdict += fmt.Sprintf(" %s has taken over %s.", survivor.Name, countVolumes(len(takenOver)))
+		verdict += fmt.Sprintf(" %s has taken over %s.", survivor.Name, volume.Count(len(takenOver)))
 	}
 	if len(running) > 0 {
 		verdict += fmt.Sprintf(" %s is the usual primary of %s, so no failover is needed there.", survivor.Name,
-			countVolumes(len(running)))
+			volume.Count(len(running)))
 	}
 
 	isDown := !lost.LacksAccess || survivor.PeerProblem != ""
@@ -143,7 +143,7 @@ func (report *Report) returnHeadline(returned []Status, now time.Time) headline 
 	returned = volume.Filter(returned, func(v Status) bool { return v.takeover.by == first.by })
 	verdict := fmt.Sprintf("%[1]s is back, but has outdated data for %[3]s that %[2]s took over by force %[4]s ago. "+
 		"The current data is in %[2]s, and isn't mirrored until you have discarded the version in %[1]s.",
-		first.from, first.by, countVolumes(len(returned)), since(first.at, now))
+		first.from, first.by, volume.Count(len(returned)), since(first.at, now))
 	next := fmt.Sprintf("Stop the applications in %[1]s, and leave them running in %[2]s. This command then discards "+
 		"the version in %[1]s, copies the one in %[2]s, and moves the volumes back to %[1]s", first.from, first.by)
 	return headline{
@@ -224,13 +224,6 @@ func (report *Report) recommendProtect() advice.Text {
 // recommend returns another volume command for the same selection.
 func (report *Report) recommend(name, first, second string, flags ...string) advice.Command {
 	return advice.Volume(slices.Concat([]string{name, first, second}, report.Selection.Arguments(), flags)...)
-}
-
-func countVolumes(count int) string {
-	if count == 1 {
-		return "1 volume"
-	}
-	return fmt.Sprintf("%d volumes", count)
 }
 
 func since(at, now time.Time) string { return duration.HumanDuration(max(0, now.Sub(at))) }

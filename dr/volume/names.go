@@ -89,3 +89,11 @@ func ListLabels(labels []string) string {
 	}
 	return strings.Join(slices.Sorted(slices.Values(labels)), ", ")
 }
+
+// Count returns a number of volumes for a message, such as "1 volume" or "6 volumes".
+func Count(n int) string {
+	if n == 1 {
+		return "1 volume"
+	}
+	return fmt.Sprintf("%d volumes", n)
+}
