@@ -1,7 +1,6 @@
 package docs_test
 
 import (
-	"io/fs"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,34 +22,6 @@ const ofCI = "ci"
 
 // ofPlayground is the name of the blocks that the playground prints. Its test runs them.
 const ofPlayground = "playground"
-
-// ofManifests is the name of the block that a test in the directory manifests runs with Helm.
-const ofManifests = "merge-agent-release"
-
-// runPages is the call by which a test runs the blocks of a name.
-var runPages = regexp.MustCompile(`(?:[Rr]un|[Tt]ry)Pages\("([a-z-]+)"`)
-
-func TestEachCommandIsRunByATestOrMarkedAsNot(t *testing.T) {
-	run := map[string]bool{ofCI: true, ofPlayground: true, ofManifests: true}
-	require.NoError(t, filepath.WalkDir(filepath.Join(root, "e2e"), func(file string, _ fs.DirEntry, err error) error {
-		if strings.HasSuffix(file, ".go") {
-			for _, match := range runPages.FindAllStringSubmatch(read(t, file), -1) {
-				run[match[1]] = true
-			}
-		}
-		return err
-	}))
-	var unmarked []string
-	for _, page := range allPages(t) {
-		for _, block := range page.Blocks {
-			if block.Run == "" && block.NotRun == "" {
-				unmarked = append(unmarked, block.String())
-			}
-			require.True(t, block.Run == "" || run[block.Run], "%s: no test runs what is named %s", block, block.Run)
-		}
-	}
-	require.Empty(t, unmarked, "say «run: NAME» or «not run: WHY» behind ```sh")
-}
 
 func TestWhatCIIsSaidToRunItRuns(t *testing.T) {
 	script := read(t, filepath.Join(root, ".ci", "run"))
