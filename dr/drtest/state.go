@@ -2,6 +2,7 @@ package drtest
 
 import (
 	"fmt"
+	"iter"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +25,8 @@ type State struct {
 	Counter  uint64    `json:"counter"`
 	IsSlow   bool      `json:"linkIsSlow,omitempty"`
 	CutSince time.Time `json:"linkIsCutSince,omitzero"`
+	// HasGroups is true after World.WithDefaults.
+	HasGroups bool `json:"hasGroups,omitempty"`
 	// Legend explains the letters in which the data of an image is spelled, one for each object. A dot stands for an
 	// object that doesn't exist, and "ab./256" for 256 objects that repeat those three.
 	Legend map[string]storedObject `json:"legend"`
@@ -31,6 +34,21 @@ type State struct {
 	// Data and Times are those of Expected.
 	Data  map[string]string    `json:"expectedData"`
 	Times map[string]time.Time `json:"expectedTimes,omitempty"`
+}
+
+// OmapKeys returns the RADOS object and the key of each record in both sites.
+func (state State) OmapKeys() iter.Seq2[string, string] {
+	return func(yield func(object, key string) bool) {
+		for _, site := range state.Sites {
+			for object, omap := range site.Omaps {
+				for key := range omap {
+					if !yield(object, key) {
+						return
+					}
+				}
+			}
+		}
+	}
 }
 
 type storedObject struct {
@@ -91,6 +109,8 @@ type storedImage struct {
 	GlobalID  string       `json:"globalID,omitempty"`
 	IsPrimary bool         `json:"primary,omitempty"`
 	Replay    storedReplay `json:"replay,omitzero"`
+	// Received is the ID of the newest snapshot that the peer has received.
+	Received uint64 `json:"received,omitempty"`
 }
 
 type storedSnapshot struct {

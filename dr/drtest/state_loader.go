@@ -43,6 +43,9 @@ func ReadRecording(t testing.TB, file string) (states []State) {
 func (w *World) Load(state State) Expected {
 	w.T.Helper()
 	time.Sleep(time.Until(state.Time))
+	if state.HasGroups {
+		w.WithDefaults()
+	}
 	m := w.Model
 	m.Edit(func() {
 		m.counter, m.isSlow, m.IsCut, m.cutAt = state.Counter, state.IsSlow, !state.CutSince.IsZero(), state.CutSince
@@ -115,7 +118,7 @@ func (state State) loadImage(t testing.TB, id string, stored storedImage) *Model
 		isOpen: replay.IsOpen, NeedsResync: replay.NeedsResync, copied: replay.Copied, Began: replay.Began,
 		dataTime: replay.DataTime, reported: replay.Reported,
 		Report:   rbd.Report{State: replay.State, Description: replay.Description, LastUpdate: replay.LastUpdate},
-		SetLabel: stored.SetLabel, labels: map[uint64]string{},
+		SetLabel: stored.SetLabel, labels: map[uint64]string{}, received: stored.Received,
 	}
 	maps.Copy(i.labels, stored.Labels)
 	maps.Copy(i.Metadata, stored.Metadata)

@@ -72,7 +72,7 @@ func (r *recorder) encodeState(after string) []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	state := State{
-		After: after, Time: time.Now().UTC(), Counter: m.counter, IsSlow: m.isSlow,
+		After: after, Time: time.Now().UTC(), Counter: m.counter, IsSlow: m.isSlow, HasGroups: r.hasGroups.Load(),
 		Sites:  map[string]storedSite{"east": r.storeSite(r.East, m.East), "west": r.storeSite(r.West, m.West)},
 		Legend: map[string]storedObject{}, Data: map[string]string{}, Times: r.expected.Times,
 	}
@@ -150,7 +150,7 @@ func (r *recorder) storeImage(i *ModelImage) storedImage {
 		Name: i.name, Created: i.Created, Size: i.Size, Features: i.Features, Metadata: i.Metadata,
 		SetLabel: i.SetLabel, Labels: maps.Clone(i.labels),
 		Head: r.spell(i.Head), Contents: map[uint64]string{}, UserSnapshots: map[uint64]string{},
-		GlobalID: i.Mirroring.GlobalID, IsPrimary: i.Mirroring.Primary,
+		GlobalID: i.Mirroring.GlobalID, IsPrimary: i.Mirroring.Primary, Received: i.received,
 		Replay: storedReplay{
 			IsOpen: i.isOpen, NeedsResync: i.NeedsResync, Copied: i.copied, Began: i.Began, DataTime: i.dataTime,
 			Reported: i.reported.UTC(), State: i.Report.State, Description: i.Report.Description,

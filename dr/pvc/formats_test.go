@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The tests of package records do the same for all records whose types are exported.
+// The tests of package records only compare the names of the fields.
 func TestEveryFieldInTheAnnotationsOfFormat2IsRead(t *testing.T) {
 	for stored, record := range map[string]any{
 		`{"namespace":"shop","name":"db","labels":{"a":"b"},"annotations":{"c":"d"},` +

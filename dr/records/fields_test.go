@@ -4,145 +4,104 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/json/jsontext"
-	"net/netip"
+	"maps"
 	"os"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 
-	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
-	"github.com/rook-clusterset/rook-clusterset/internal/state/peertoken"
 )
 
-// storedTypes returns the type of each record by the place where it is stored.
-func storedTypes() map[string]reflect.Type {
-	types := map[string]reflect.Type{
-		"annotation " + v1alpha1.ForcedFailoverAnnotation: reflect.TypeFor[volume.FailoverRecord](),
-		"annotation " + v1alpha1.DiscardedImageAnnotation: reflect.TypeFor[volume.DiscardRecord](),
-		"ConfigMap " + v1alpha1.PeerTokensName:            reflect.TypeFor[peertoken.Record](),
-		"metadata of a saved image":                       reflect.TypeFor[rbd.Saved](),
-	}
-	addTables(types, records.Heartbeats)
-	addTables(types, records.Images, records.PeerImages)
-	addTables(types, records.MissingClaims, records.PeerMissingClaims)
-	addTables(types, records.LastSets)
-	addTables(types, records.FencedRuns)
-	addTables(types, records.PeerMons)
-	addTables(types, records.Restrictions)
-	addTables(types, records.Verifications)
-	addTables(types, records.Checkpoints)
-	addTables(types, records.Points)
-	addTables(types, records.Restores)
-	addTables(types, records.Rehearsals)
-	addTables(types, records.Journal)
-	addTables(types, records.Deletions)
-	return types
-}
-
-func addTables[T any](types map[string]reflect.Type, tables ...records.Table[T]) {
-	for _, table := range tables {
-		types["omap "+table.Object+", key "+table.Prefix+"*"] = reflect.TypeFor[T]()
-	}
+// retired has the beginnings of the recorded lines that today's code doesn't need to read.
+var retired = []string{
+	// Format 2 announced the last three sets to the other agent, which kept them as recovery points. Those stay usable.
+	"omap rook-clusterset.records, key sets/*",
 }
 
 // Many fields are only stored in rare situations, or only show in a message, so the scenarios wouldn't miss them.
-func TestEveryFieldOfAnEarlierFormatIsRead(t *testing.T) {
+func TestTheCodeAndTheRecordingsHaveTheSameFieldsAndNames(t *testing.T) {
+	t.Parallel()
+	today := readSource(t).findStored()
+	directory := t.TempDir()
+	today.record(directory)
+	inCode, recorded := linesOfFormat(t, directory), []string{}
 	for _, file := range filesOfAllFormats(t, "fields.yaml") {
-		requireFieldsAreRead(t, file)
+		lines := slices.DeleteFunc(linesOfFormat(t, filepath.Dir(file)), func(line string) bool {
+			return slices.ContainsFunc(retired, func(start string) bool { return strings.HasPrefix(line, start) })
+		})
+		assert.Empty(t, without(lines, inCode), "%s has this, but the code doesn't read it. If users have that "+
+			"format, fix the code. Otherwise, run: %s", filepath.Dir(file), recordCommand)
+		recorded = append(recorded, lines...)
 	}
+	assert.Empty(t, without(inCode, recorded), "no recording has this. Run: %s", recordCommand)
 }
 
-func requireFieldsAreRead(t *testing.T, file string) {
+func without(lines, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(others, line) })
+}
+
+// linesOfFormat returns a line for each field and each name in a directory. Format 2 has no file with names.
+func linesOfFormat(t *testing.T, directory string) (lines []string) {
 	t.Helper()
-	text, err := os.ReadFile(file)
+	text, err := os.ReadFile(filepath.Join(directory, "fields.yaml"))
 	require.NoError(t, err)
 	var examples map[string]json.RawMessage
 	require.NoError(t, yaml.Unmarshal(text, &examples))
 	require.NotEmpty(t, examples)
-	types := storedTypes()
-	// These announced the last three sets to the other agent, which kept them as recovery points. Those stay usable.
-	delete(examples, "omap "+v1alpha1.RecordsObject+", key sets/*")
-	for place, stored := range examples {
-		require.NotNil(t, types[place], "%s has a record that nothing reads: %s", file, place)
-		record := reflect.New(types[place]).Interface()
-		require.NoError(t, json.Unmarshal(stored, record), place)
-		again, err := json.Marshal(record)
-		require.NoError(t, err)
-		// A new field doesn't matter, so the stored record only has to be a part of the result.
-		assert.Subset(t, leavesOf(t, again), leavesOf(t, stored), "%s: %s", file, place)
+	for _, place := range slices.Sorted(maps.Keys(examples)) {
+		decoder := jsontext.NewDecoder(bytes.NewReader(examples[place]))
+		for decoder.PeekKind() != 0 {
+			token, err := decoder.ReadToken()
+			require.NoError(t, err)
+			lines = append(lines, place+": "+string(decoder.StackPointer())+" "+token.String())
+		}
 	}
-}
-
-// leavesOf returns a line with the path and the value of each field in a JSON text.
-func leavesOf(t *testing.T, text []byte) (leaves []string) {
-	t.Helper()
-	decoder := jsontext.NewDecoder(bytes.NewReader(text))
-	for decoder.PeekKind() != 0 {
-		token, err := decoder.ReadToken()
-		require.NoError(t, err)
-		leaves = append(leaves, string(decoder.StackPointer())+" "+token.String())
+	if filepath.Base(directory) == "format-2" {
+		return lines
 	}
-	return leaves
-}
-
-// recordFields writes an example of each record in which all fields are set.
-func recordFields(t *testing.T, file string) {
-	t.Helper()
-	examples := map[string]any{}
-	for place, stored := range storedTypes() {
-		examples[place] = exampleOf(stored).Interface()
-	}
-	text, err := yaml.Marshal(examples)
+	text, err = os.ReadFile(filepath.Join(directory, "names.txt"))
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, text, 0o600))
+	return append(lines, strings.Split(strings.TrimSpace(string(text)), "\n")...)
 }
 
-// examples are for the types that exampleOf doesn't take apart.
-var examples = []any{
-	time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), netip.MustParseAddrPort("192.0.2.1:3300"), json.RawMessage("{}"),
+func (s *stored) record(directory string) {
+	text, err := yaml.Marshal(s.examples)
+	require.NoError(s.t, err)
+	require.NoError(s.t, os.WriteFile(filepath.Join(directory, "fields.yaml"), text, 0o600))
+	names := strings.Join(s.names, "\n") + "\n"
+	require.NoError(s.t, os.WriteFile(filepath.Join(directory, "names.txt"), []byte(names), 0o600))
 }
 
-func exampleOf(of reflect.Type) reflect.Value {
-	if known := slices.IndexFunc(examples, func(e any) bool { return reflect.TypeOf(e) == of }); known >= 0 {
-		return reflect.ValueOf(examples[known])
-	}
-	v := reflect.New(of).Elem()
-	switch of.Kind() {
-	case reflect.Bool:
-		v.SetBool(true)
-	case reflect.String:
-		v.SetString("text")
-	case reflect.Pointer:
-		v.Set(reflect.New(of.Elem()))
-		v.Elem().Set(exampleOf(of.Elem()))
-	case reflect.Struct:
-		for field, value := range v.Fields() {
-			value.Set(exampleOf(field.Type))
+// An example only shows that a record can be decoded. A state shows that the commands understand it.
+func TestEveryTableIsInARecordedState(t *testing.T) {
+	t.Parallel()
+	tables := readSource(t).findTables()
+	// Among the tables of one object, a key belongs to that with the longest prefix.
+	slices.SortFunc(tables, func(a, b table) int { return len(b.prefix) - len(a.prefix) })
+	isRecorded := map[int]bool{}
+	for _, file := range filesOfAllFormats(t, "states/*.yaml") {
+		for _, state := range drtest.ReadRecording(t, file) {
+			for object, key := range state.OmapKeys() {
+				isRecorded[slices.IndexFunc(tables,
+					func(t table) bool { return t.object == object && strings.HasPrefix(key, t.prefix) })] = true
+			}
 		}
-	case reflect.Slice:
-		v.Set(reflect.Append(v, exampleOf(of.Elem())))
-	case reflect.Array:
-		for i := range v.Len() {
-			v.Index(i).Set(exampleOf(of.Elem()))
-		}
-	case reflect.Map:
-		v.Set(reflect.MakeMap(of))
-		v.SetMapIndex(reflect.ValueOf("key"), exampleOf(of.Elem()))
-	default:
-		v.Set(reflect.ValueOf(1).Convert(of))
 	}
-	return v
+	for i, table := range tables {
+		if table.prefix == records.PeerMons.Prefix {
+			// The agents of the model don't log in to their peer, so they don't follow its mons.
+			continue
+		}
+		assert.True(t, isRecorded[i], "no state has the %s. Add a scenario, and run: %s", table.place(), recordCommand)
+	}
 }
 
 // Some annotations only matter in situations that no scenario has, such as the deletion of a standby PVC.

@@ -3,6 +3,7 @@ package records_test
 import (
 	"cmp"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,7 +14,12 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 )
 
-var newFormat = flag.String("record-format", "", "record what this code stores, as testdata/format-`NUMBER`")
+// releasedFormat is the newest format that users have. Only the next one can be recorded.
+const releasedFormat = 3
+
+const recordCommand = "go test ./dr/records -run RecordThisFormat -record"
+
+var isRecording = flag.Bool("record", false, "record what this code stores, as the format that isn't released yet")
 
 // filesOfAllFormats returns the files in testdata that match a pattern below the directory of a format.
 func filesOfAllFormats(t *testing.T, pattern string) []string {
@@ -24,7 +30,7 @@ func filesOfAllFormats(t *testing.T, pattern string) []string {
 	return files
 }
 
-// The recordings never change. If this test fails, fix the code.
+// The recordings of a released format never change. If this test fails with one, fix the code.
 func TestWhatAnEarlierFormatHasLeftIsFinished(t *testing.T) {
 	for _, file := range filesOfAllFormats(t, "states/*.yaml") {
 		format := filepath.Base(filepath.Dir(filepath.Dir(file)))
@@ -32,7 +38,19 @@ func TestWhatAnEarlierFormatHasLeftIsFinished(t *testing.T) {
 		require.Contains(t, scenarios, name)
 		t.Run(format+"/"+name, func(t *testing.T) {
 			t.Parallel()
-			scenarios[name].finishEachState(t, file)
+			checkRecording(t, name, file)
+		})
+	}
+}
+
+func checkRecording(t *testing.T, name, file string) {
+	t.Helper()
+	scenarios[name].finishEachState(t, file)
+	for title, check := range alternatives[name] {
+		t.Run(title, func(t *testing.T) {
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				check(w, w.Load(drtest.ReadRecording(t, file)[0]))
+			})
 		})
 	}
 }
@@ -78,18 +96,20 @@ func (s scenario) record(t *testing.T, file string) {
 // Without the flag, this only records one scenario in a temporary directory, to show that the recorder works.
 func TestRecordThisFormat(t *testing.T) {
 	directory, chosen := t.TempDir(), map[string]scenario{"deleted-as-of": scenarios["deleted-as-of"]}
-	if *newFormat != "" {
-		directory, chosen = filepath.Join("testdata", "format-"+*newFormat), scenarios
-		require.NoError(t, os.Mkdir(directory, 0o750), "a format is only recorded once")
+	if *isRecording {
+		directory, chosen = filepath.Join("testdata", fmt.Sprint("format-", releasedFormat+1)), scenarios
 	}
-	recordFields(t, filepath.Join(directory, "fields.yaml"))
-	requireFieldsAreRead(t, filepath.Join(directory, "fields.yaml"))
-	require.NoError(t, os.Mkdir(filepath.Join(directory, "states"), 0o750))
+	require.NoError(t, os.MkdirAll(filepath.Join(directory, "states"), 0o750))
+	readSource(t).findStored().record(directory)
 	for name, s := range chosen {
+		if s.prepare == nil {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			file := filepath.Join(directory, "states", name+".yaml")
 			s.record(t, file)
-			s.finishEachState(t, file)
+			checkRecording(t, name, file)
 		})
 	}
 }

@@ -10,13 +10,17 @@ import (
 
 // scenario is one file of each format in testdata.
 type scenario struct {
-	// prepare builds the first state. It only runs when a format is recorded.
+	// prepare builds the first state. It only runs when a format is recorded, and is nil if only an earlier
+	// format has the scenario.
 	prepare func(*drtest.World) drtest.Expected
 	// command returns what is interrupted, and then run again. It is nil if the scenario only has one state.
 	command func(drtest.Expected) drtest.Action
-	// check follows the command, and requires that the user gets the right data.
-	check func(*drtest.World, drtest.Expected)
+	// check follows the command.
+	check check
 }
+
+// check requires that the user gets the right data.
+type check func(*drtest.World, drtest.Expected)
 
 var scenarios = map[string]scenario{
 	"protect": {unprotected, always(drtest.RunProtect), checkPlannedFailover},
@@ -28,7 +32,7 @@ var scenarios = map[string]scenario{
 	"as-of-half-copied":  {then(damaged, drtest.HalfCopy), asOf(drtest.ForceWestAsOf), checkUndo},
 	"as-of-primary":      {then(damaged, failOver), asOf(drtest.ForceWestAsOf), checkUndo},
 	"set":                {then(grouped, (*drtest.World).Disaster), always(drtest.ForceWest), checkUndo},
-	"set-half-copied":    {then(grouped, (*drtest.World).Disaster), always(drtest.ForceWest), checkUndo},
+	"set-half-copied":    {nil, always(drtest.ForceWest), checkUndo},
 
 	"deleted":             {deleted(drtest.DeleteAtRest), always(drtest.ForceWest), checkUndeleted},
 	"deleted-in-transfer": {deleted(drtest.DeleteInATransfer), always(drtest.ForceWest), checkUndeleted},
@@ -43,6 +47,33 @@ var scenarios = map[string]scenario{
 	"points":         {prepare: withPoints, check: checkPoints},
 	"set-superseded": {prepare: withSupersededSet, check: checkSupersededSet},
 	"verification":   {prepare: halfVerified, check: checkVerification},
+
+	"set-between-transfers": {prepare: betweenTransfers, check: checkForcedSet},
+	"set-during-transfer":   {duringTransfer, always(drtest.ForceWest), checkSet},
+	"set-points":            {prepare: withSetsAsPoints, check: checkForcedSet},
+
+	"restore":     {damaged, asOf(drtest.RestoreAsOf), checkBackInEast},
+	"restore-set": {damagedGroup, asOf(drtest.RestoreAsOf), checkBackInEast},
+	"failback":    {split, always(drtest.FailBack), checkBackInEast},
+
+	"journal":      {prepare: withJournal, check: checkJournal},
+	"remap":        {prepare: awaitingRestart, check: checkRemap},
+	"restrictions": {prepare: restricted, check: checkRestrictions},
+}
+
+// alternatives has what a user can also do with the first state of a scenario, in place of its command and its check.
+var alternatives = map[string]map[string]check{
+	"as-of":                 {"restore": checkRestoreAfterRepair},
+	"points":                {"restore": checkRestoreOfPoint},
+	"remap":                 {"unprotect": checkMapOptionsAreUndone},
+	"set-between-transfers": {"next set": checkNextSet, "end of the group": checkFallbackSchedule},
+	"set-superseded":        {"restore": checkRestoreOfSupersededSet},
+	"set-points": {
+		"as of before c has joined":   checkSetAsOf("early", "a", "b"),
+		"as of after c has joined":    checkSetAsOf("late", "a", "b", "c"),
+		"restore before c has joined": checkRestoreOfSet("early", "a", "b"),
+		"restore after c has joined":  checkRestoreOfSet("late", "a", "b", "c"),
+	},
 }
 
 func always(do drtest.Action) func(drtest.Expected) drtest.Action {
