@@ -26,6 +26,10 @@ type Model struct {
 	IsFixed bool
 	// IsSchedulerStuck keeps TakeDueSnapshots from doing anything.
 	IsSchedulerStuck bool
+	// Tick is the time between two steps of rbd-mirror. It starts as ModelTick, and a long test can raise it.
+	Tick time.Duration
+	// Stalled has the names of the images whose transfers stop halfway in either direction, also their first one.
+	Stalled map[string]bool
 	// counter gives IDs and versions.
 	counter uint64
 }
@@ -127,12 +131,12 @@ type ModelImage struct {
 	RolledBack int64
 }
 
-// ModelTick is the time between two steps of the model's rbd-mirror.
+// ModelTick is the usual time between two steps of the model's rbd-mirror.
 const ModelTick = 500 * time.Millisecond
 
 // newModel returns two mirrored clusters, whose daemons run until the context ends.
 func newModel(ctx context.Context) *Model {
-	m := &Model{}
+	m := &Model{Tick: ModelTick, Stalled: map[string]bool{}}
 	m.East, m.West = m.NewSite("east"), m.NewSite("west")
 	m.East.Peer, m.West.Peer = m.West, m.East
 	go func() {
@@ -145,10 +149,11 @@ func newModel(ctx context.Context) *Model {
 				s.followRemovals()
 				s.emptyTrash()
 			}
+			tick := m.Tick
 			m.mu.Unlock()
 			select {
 			case <-ctx.Done():
-			case <-time.After(ModelTick):
+			case <-time.After(tick):
 			}
 		}
 	}()
@@ -424,7 +429,7 @@ func (s *ModelSite) copyObjects(local, remote *ModelImage) {
 		func(user rbd.UserSnapshot) bool { return user.ID > previous.ID })
 	old := append(slices.Clone(remote.Contents[start.ID]), make([]ModelObject, len(local.Head))...)
 	for budget := 2; local.copied < len(local.Head) && (budget > 0 || !s.isSlow); budget-- {
-		if local.isStalled && local.copied >= len(local.Head)/2 {
+		if (local.isStalled || s.Stalled[local.name]) && local.copied >= len(local.Head)/2 {
 			return
 		}
 		if wanted := remote.Contents[end.ID][local.copied]; wanted != old[local.copied] {
