@@ -201,8 +201,9 @@ func (m *Model) TakeDueSnapshots() {
 		return
 	}
 	for _, s := range []*ModelSite{m.East, m.West} {
+		now := time.Now().Add(s.ClockAhead)
 		for name, i := range s.Images {
-			if i.IsPrimary() && isScheduleDue(rbd.ScheduleFor(s.Schedules, "pool", name), i.Newest()) {
+			if i.IsPrimary() && isScheduleDue(rbd.ScheduleFor(s.Schedules, "pool", name), i.Newest(), now) {
 				s.Snapshot(i, "primary", "primary")
 			}
 		}

@@ -63,6 +63,6 @@ func nextDue(schedule rbd.Schedule, after time.Time) time.Time {
 	return after.Add(every - after.Sub(start)%every)
 }
 
-func isScheduleDue(schedule rbd.Schedule, newest rbd.Snapshot) bool {
-	return schedule.Interval() > 0 && time.Now().After(nextDue(schedule, rbd.ParseTime(newest.Timestamp)))
+func isScheduleDue(schedule rbd.Schedule, newest rbd.Snapshot, now time.Time) bool {
+	return schedule.Interval() > 0 && now.After(nextDue(schedule, rbd.ParseTime(newest.Timestamp)))
 }
