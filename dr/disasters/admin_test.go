@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
@@ -135,12 +136,34 @@ func (w *world) noteRun(i invocation, c *drtest.Command, report run.Report) {
 	}
 }
 
+// keepWriting lets the application write before each of a command's writes to Ceph.
+func (w *world) keepWriting(c *drtest.Command) {
+	var mu sync.Mutex
+	pause := c.Before
+	c.Before = func(s *drtest.Site, request string) (err error) {
+		if pause != nil {
+			err = pause(s, request)
+		}
+		if isWrite(request) && s == w.home.Site {
+			mu.Lock()
+			defer mu.Unlock()
+			w.write()
+		}
+		return err
+	}
+}
+
+func isWrite(request string) bool {
+	operation, _, _ := strings.Cut(request, " ")
+	return !slices.Contains(drtest.ReadingOperations, operation)
+}
+
 // killAfter kills a command or an agent after this many more writes. A command works on its volumes concurrently, so
 // the pauses give their writes an order in virtual time, and the same seed always kills it in the same state.
 func (w *world) killAfter(c *drtest.Command, writes int) {
 	last, disks := c.Writes+writes, slices.Clone(w.disks)
 	c.Before = func(_ *drtest.Site, request string) error {
-		if operation, _, _ := strings.Cut(request, " "); !slices.Contains(drtest.ReadingOperations, operation) {
+		if isWrite(request) {
 			n := slices.IndexFunc(disks, func(d *disk) bool { return strings.Contains(request, d.image()) })
 			time.Sleep(time.Duration(n+1) * 10 * time.Microsecond)
 		}

@@ -26,6 +26,12 @@ func (w *world) failBack() {
 	w.move(invocation{name: "failback", arguments: arguments, run: func(c *drtest.Command) run.Report {
 		return failback.Run(w.T.Context(), c.Options, w.standby.Cluster(c), w.home.Cluster(c), c.Choices)
 	}})
+	// The agents have had little time to notice the failback.
+	if w.phase == mirroring && w.oneIn(3) {
+		w.passSome()
+		w.restartMirror()
+		w.loseHome()
+	}
 }
 
 // move runs a command that takes the application to the standby without a loss.
@@ -37,13 +43,11 @@ func (w *world) move(i invocation) {
 	w.stopApplication()
 	e := w.execute(i)
 	w.checkMove(e, before, protected)
-	switch {
-	case len(protected) > 0 && !slices.ContainsFunc(protected, w.home.canMount) && e.err == nil:
-		w.home, w.standby, w.phase = w.standby, w.home, mirroring
-		w.resume(nil, i.name)
-	default:
-		w.resume(used, i.name)
+	if e.err == nil && !slices.ContainsFunc(protected, w.home.canMount) {
+		// The application does without the disks that weren't protected yet.
+		w.home, w.standby, w.phase, used = w.standby, w.home, mirroring, protected
 	}
+	w.resume(used, i.name)
 }
 
 // resume starts the application after a command. The run ends if it lacks one of the needed disks, or has none at all.
@@ -208,6 +212,7 @@ func (w *world) rehearse() {
 	w.resumeTransfers()
 	wish, isOfPoint := w.pickPoint()
 	i := invocation{name: "rehearse", arguments: w.direction(), run: func(c *drtest.Command) run.Report {
+		w.keepWriting(c)
 		return rehearse.Start(ctx, c.Options, w.home.Cluster(c), w.standby.Cluster(c), "trial")
 	}}
 	if isOfPoint = isOfPoint && w.oneIn(2); isOfPoint {

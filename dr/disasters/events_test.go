@@ -157,18 +157,25 @@ func (w *world) loseHome() {
 	w.phase, w.lostAt, w.settled = outage, time.Now(), nil
 }
 
-// loseHomeAfterQuiet leaves the volumes without a first copy as they are, since they mustn't hold up the others.
+// loseHomeAfterQuiet leaves the volumes that wait for a first copy or a restart as they are, since they mustn't hold up
+// the others.
 func (w *world) loseHomeAfterQuiet() {
+	if w.hasLongInterval {
+		w.loseHome()
+		return
+	}
 	settled := volume.Filter(w.mounted, w.standby.hasCopy)
-	w.note("three quiet intervals for %v", settled)
 	w.Model.Edit(func() {
 		for _, d := range settled {
 			delete(w.Model.Stalled, d.image())
 		}
+		settled = slices.DeleteFunc(settled, func(d *disk) bool { return w.home.model.Images[d.image()].HasClient })
 	})
+	w.note("three quiet intervals for %v", settled)
 	w.pass(3*interval + step)
 	w.loseHome()
-	w.settled = slices.Clone(settled)
+	// The admin has to choose between two volumes that have had the same PVC name.
+	w.settled = volume.Filter(settled, w.standby.hasClaim)
 }
 
 func (w *world) bringBack() {

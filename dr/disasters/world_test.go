@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// interval is that of the snapshots. The application writes once in each step, and the agents have a round in every
-	// third one.
+	// interval is that of the snapshots in most runs. In each step, the application writes after each agent's turn.
+	// The agents have a round in every third step.
 	interval      = time.Minute
 	step          = 10 * time.Second
 	stepsPerRound = 3
@@ -74,6 +74,8 @@ type world struct {
 	// mounted are the disks that the application writes to. There are none while it is stopped.
 	mounted []*disk
 	steps   int
+	// hasLongInterval is true if the whole run takes less than one interval, so that no set gets too old to be chosen.
+	hasLongInterval bool
 }
 
 func newWorld(model *drtest.World, seed uint64, log *logbook) *world {
@@ -81,9 +83,14 @@ func newWorld(model *drtest.World, seed uint64, log *logbook) *world {
 		World: model.WithDefaults(), logbook: log, oracle: newOracle(),
 		random: rand.New(rand.NewPCG(seed, 0)), //nolint:gosec // The seed has to repeat the run.
 	}
-	w.Model.Edit(func() { w.Model.Tick = 2 * time.Second })
 	// From here on, nothing happens at the same moment as a step of rbd-mirror, whose order would be a matter of luck.
 	time.Sleep(time.Duration(w.random.IntN(60))*time.Second + 137*time.Millisecond)
+	w.Model.Edit(func() { w.Model.Tick = 2 * time.Second })
+	w.hasLongInterval = w.oneIn(4)
+	every := "1m"
+	if w.hasLongInterval {
+		every = "1h"
+	}
 	agents := w.StartAgents()
 	w.home = &site{Site: w.East, model: w.Model.East, agent: agents.OfEast}
 	w.standby = &site{Site: w.West, model: w.Model.West, agent: agents.OfWest}
@@ -92,13 +99,13 @@ func newWorld(model *drtest.World, seed uint64, log *logbook) *world {
 		s.Capacity = sizeOf(firstObjects) + "i"
 		s.AskForPoints(policy)
 		s.EditNamespace(func(namespace *corev1.Namespace) {
-			metav1.SetMetaDataAnnotation(&namespace.ObjectMeta, v1alpha1.SnapshotIntervalAnnotation, "1m")
+			metav1.SetMetaDataAnnotation(&namespace.ObjectMeta, v1alpha1.SnapshotIntervalAnnotation, every)
 		})
 	}
 	for range 2 + w.random.IntN(2) {
 		w.provision(w.newClaimName())
 	}
-	w.note("start with %v and the recovery points %q", w.disks, policy)
+	w.note("start with %v, the interval %s and the recovery points %q", w.disks, every, policy)
 	w.startApplication()
 	w.pass(3 * interval)
 	return w
@@ -129,10 +136,14 @@ func (w *world) provision(claim string, flags ...string) *disk {
 	return d
 }
 
-// canMount returns whether a pod that asks for the disk's PVC gets this disk, and can write to it.
-func (s *site) canMount(d *disk) bool {
+// hasClaim returns whether a pod that asks for the disk's PVC gets this disk, and not another one of that name.
+func (s *site) hasClaim(d *disk) bool {
 	claim := drtest.ClaimNamed(d.claim)
-	if !s.Has(claim) || claim.Spec.VolumeName != drtest.VolumeNamed(d.id).Name {
+	return s.Has(claim) && claim.Spec.VolumeName == drtest.VolumeNamed(d.id).Name
+}
+
+func (s *site) canMount(d *disk) bool {
+	if !s.hasClaim(d) {
 		return false
 	}
 	i := s.Image(d.id)
