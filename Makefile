@@ -421,6 +421,15 @@ simulate-moves: ## Run 5,000 simulations in which mons move
 simulate-broken: ## Disable each guard in turn, and check that the simulation finds a violation
 	ROOK_CLUSTERSET_ALL_GUARDS=1 go test -count=1 -v -timeout 30m -run '^TestSimulationFindsEachDisabledGuard$$' ./e2e/simulate
 
+# The number of seeds, and the first one.
+DISASTER_SEEDS ?= 2000
+DISASTER_FIRST ?= 1
+
+.PHONY: simulate-disasters
+simulate-disasters: export GOGC ?= 400
+simulate-disasters: ## Run 2,000 random series of disasters and volume commands on the model of Ceph
+	go test -count=1 -v -timeout 3h -run '^TestDisasters$$' ./dr/disasters -seeds $(DISASTER_SEEDS) -first $(DISASTER_FIRST)
+
 ##@ Measure
 
 .PHONY: bench

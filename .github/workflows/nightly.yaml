@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [race, bench-short, stress-short, simulate-moves, simulate-broken, e2e, e2e-range, e2e-controls, e2e-move-faults, e2e-volumes, e2e-groups]
+        target: [race, bench-short, stress-short, simulate-moves, simulate-broken, simulate-disasters, e2e, e2e-range, e2e-controls, e2e-move-faults, e2e-volumes, e2e-groups]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # Debian 12, and privileged, for `make e2e`: it makes nodes out of namespaces, mounts and cgroups.
