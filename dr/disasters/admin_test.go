@@ -30,6 +30,8 @@ type ending struct {
 	// succeeded are the disks for which a run has reported success, and doubts has what was accepted until then.
 	succeeded []*disk
 	doubts    map[*disk][]volume.DoubtKind
+	// output is what the last run has printed.
+	output string
 }
 
 // execute may kill the first runs of a command. It repeats the command after a kill, and also with --accept for as long
@@ -45,7 +47,7 @@ func (w *world) execute(i invocation) ending {
 		// Points are named after the time, which stands still while nothing waits.
 		time.Sleep(time.Millisecond)
 		report := i.run(c)
-		e.err = report.Err()
+		e.err, e.output = report.Err(), c.Output()
 		w.noteRun(i, c, report)
 		raised := w.addResults(&e, report, accepted)
 		switch {
@@ -139,11 +141,10 @@ func (w *world) noteRun(i invocation, c *drtest.Command, report run.Report) {
 // keepWriting lets the application write before each of a command's writes to Ceph.
 func (w *world) keepWriting(c *drtest.Command) {
 	var mu sync.Mutex
+	w.orderWrites(c)
 	pause := c.Before
-	c.Before = func(s *drtest.Site, request string) (err error) {
-		if pause != nil {
-			err = pause(s, request)
-		}
+	c.Before = func(s *drtest.Site, request string) error {
+		err := pause(s, request)
 		if isWrite(request) && s == w.home.Site {
 			mu.Lock()
 			defer mu.Unlock()
@@ -158,17 +159,23 @@ func isWrite(request string) bool {
 	return !slices.Contains(drtest.ReadingOperations, operation)
 }
 
-// killAfter kills a command or an agent after this many more writes. A command works on its volumes concurrently, so
-// the pauses give their writes an order in virtual time, and the same seed always kills it in the same state.
-func (w *world) killAfter(c *drtest.Command, writes int) {
-	last, disks := c.Writes+writes, slices.Clone(w.disks)
+// orderWrites lets the writes to each image take a time of their own. A command works on its volumes concurrently, so
+// their order would otherwise differ between two runs of a seed.
+func (w *world) orderWrites(c *drtest.Command) {
+	disks := slices.Clone(w.disks)
 	c.Before = func(_ *drtest.Site, request string) error {
 		if isWrite(request) {
 			n := slices.IndexFunc(disks, func(d *disk) bool { return strings.Contains(request, d.image()) })
-			time.Sleep(time.Duration(n+1) * 10 * time.Microsecond)
+			time.Sleep(time.Duration(101+n) * time.Microsecond)
 		}
 		return nil
 	}
+}
+
+// killAfter kills a command or an agent after this many more writes.
+func (w *world) killAfter(c *drtest.Command, writes int) {
+	last := c.Writes + writes
+	w.orderWrites(c)
 	c.AfterWrite = func() {
 		// All writes of the same moment are counted before the decision, and nothing goes on until it is made.
 		time.Sleep(time.Nanosecond)

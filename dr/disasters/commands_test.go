@@ -2,6 +2,7 @@ package disasters
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
@@ -124,7 +125,7 @@ func (w *world) forceAsOf() {
 	got := w.standby.readAll(e.succeeded)
 	w.checkPoints(pointsAreChoosable, e, wish, got)
 	w.handOut(got)
-	w.home, w.standby, w.settled = w.standby, w.home, nil
+	w.home, w.standby, w.settled, w.askedFor = w.standby, w.home, nil, got
 	w.startApplication()
 	w.takeOver(rest, data{})
 	w.phase = takenOver
@@ -227,6 +228,11 @@ func (w *world) rehearse() {
 	got := data{}
 	for _, d := range e.succeeded {
 		got[d] = instantOf(w.standby.ReadImage(w.standby.RehearsedImage(d.claim)))
+		// A rehearsal puts no data at risk, so it warns where the other commands have a doubt.
+		if strings.Contains(e.output, "may not fit together") {
+			e.doubts[d] = append(e.doubts[d], volume.NoSetDoubt)
+			w.count("%s: warned of a volume without a set", i.name)
+		}
 	}
 	if isOfPoint {
 		w.checkPoints(pointsAreChoosable, e, wish, got)

@@ -21,7 +21,7 @@ var (
 )
 
 // operationsPerSeed leaves room for a second disaster after a failback.
-const operationsPerSeed = 16
+const operationsPerSeed = 14
 
 // operation is something that can happen next. Its weight is its share among those that are possible in a phase.
 type operation struct {

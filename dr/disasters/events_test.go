@@ -154,7 +154,7 @@ func (w *world) loseHome() {
 	w.stopApplication()
 	require.NoError(w.T, w.Link.Cut(w.T.Context()))
 	w.home.IsDown.Store(true)
-	w.phase, w.lostAt, w.settled = outage, time.Now(), nil
+	w.phase, w.lostAt, w.settled, w.askedFor = outage, time.Now(), nil, nil
 }
 
 // loseHomeAfterQuiet leaves the volumes that wait for a first copy or a restart as they are, since they mustn't hold up

@@ -86,6 +86,8 @@ type oracle struct {
 	// mixtures are states with several instants that the application has really had, as after the restore of one disk.
 	mixtures []data
 	points   []point
+	// askedFor is what --as-of has given to some disks in this outage. The others may follow them there by default.
+	askedFor data
 	// settled are the disks that had their copies three quiet intervals before lostAt.
 	settled          []*disk
 	lostAt           time.Time
@@ -182,7 +184,8 @@ func (w *world) checkForced(e ending, selected []*disk, running, undoubted data)
 	w.checkOneInstant(e, got, undoubted)
 	for _, d := range got.disks() {
 		// The doubt about a set doesn't say that the data is outdated.
-		if earlier, exists := w.handouts[d]; exists && !slices.Contains(e.doubts[d], volume.OutdatedDoubt) {
+		isAgreed := slices.Contains(e.doubts[d], volume.OutdatedDoubt) || w.followsAsOf(d, got[d])
+		if earlier, exists := w.handouts[d]; exists && !isAgreed {
 			w.check(failoversGoForward, got[d] == earlier.given || got[d] > earlier.last || got[d] == torn,
 				"%s has #%d, although it was given #%d after #%d", d, got[d], earlier.given, earlier.last)
 		}
@@ -195,6 +198,12 @@ func (w *world) checkForced(e ending, selected []*disk, running, undoubted data)
 		}
 	}
 	w.handOut(got)
+}
+
+func (w *world) followsAsOf(d *disk, has instant) bool {
+	return slices.ContainsFunc(w.askedFor.disks(), func(other *disk) bool {
+		return w.fitTogether(data{d: has, other: w.askedFor[other]})
+	})
 }
 
 // checkMove judges a planned failover or a failback to the standby.

@@ -107,7 +107,7 @@ func newWorld(model *drtest.World, seed uint64, log *logbook) *world {
 	}
 	w.note("start with %v, the interval %s and the recovery points %q", w.disks, every, policy)
 	w.startApplication()
-	w.pass(3 * interval)
+	w.pass(2 * interval)
 	return w
 }
 
