@@ -174,8 +174,7 @@ func (w *world) loseHomeAfterQuiet() {
 	w.note("three quiet intervals for %v", settled)
 	w.pass(3*interval + step)
 	w.loseHome()
-	// The admin has to choose between two volumes that have had the same PVC name.
-	w.settled = volume.Filter(settled, w.standby.hasClaim)
+	w.settled = slices.DeleteFunc(settled, w.standby.hasNamesake)
 }
 
 func (w *world) bringBack() {

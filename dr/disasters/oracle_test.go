@@ -123,7 +123,7 @@ func (w *world) handOut(got data) {
 	}
 }
 
-// listPoints returns the points that status lists in the standby for the disks whose PVCs haven't been deleted.
+// listPoints returns the points that status lists in the standby for the disks that can fail over to it.
 func (w *world) listPoints() (listed []point) {
 	for _, status := range w.Command().ReadStatus(0).Volumes {
 		d := w.diskOf(status.Image)
@@ -134,7 +134,7 @@ func (w *world) listPoints() (listed []point) {
 			for _, summary := range points.List {
 				p := point{disk: d, time: summary.Time, instant: instantOf(w.standby.ReadImage(summary.Image))}
 				w.points = append(w.points, p)
-				if d.deletedAt == 0 && !w.standby.canMount(d) {
+				if d.deletedAt == 0 && !w.standby.canMount(d) && !w.standby.hasNamesake(d) {
 					listed = append(listed, p)
 				}
 			}

@@ -142,6 +142,9 @@ func (s *site) hasClaim(d *disk) bool {
 	return s.Has(claim) && claim.Spec.VolumeName == drtest.VolumeNamed(d.id).Name
 }
 
+// hasNamesake returns whether the disk's PVC name leads to another disk, so that the admin has to choose between them.
+func (s *site) hasNamesake(d *disk) bool { return s.Has(drtest.ClaimNamed(d.claim)) && !s.hasClaim(d) }
+
 func (s *site) canMount(d *disk) bool {
 	if !s.hasClaim(d) {
 		return false
