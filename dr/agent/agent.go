@@ -27,7 +27,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/progress"
@@ -191,9 +190,7 @@ type agentVolume struct {
 	decision
 	// annotation is the value of ConsistencyGroupAnnotation in this cluster, and group is nil outside of a group.
 	annotation string
-	group      *consistencyGroup
-	// parts are those of the sets that a copy in a group holds.
-	parts []group.Part
+	group      *membership
 	// firstCopy is nil unless the volume is primary here, and the other cluster is receiving its first copy.
 	firstCopy *progress.Estimate
 	// The remaining fields are set in the phase assess.

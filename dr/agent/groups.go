@@ -19,21 +19,21 @@ import (
 
 // This file has what a round does about consistency groups. sets.go takes the sets, beside the rounds.
 
-// consistencyGroup is a namespace whose volumes get sets.
-type consistencyGroup struct {
-	// members are all of its volumes, and volumes those that are in the agent's pools.
-	members []volume.Location
-	volumes []*agentVolume
-	// refusal is why this cluster can't take sets until somebody acts, and skipped why it hasn't taken or can't
-	// recognize the last one.
+// membership is what a round has found out about a volume in a consistency group.
+type membership struct {
+	// refusal is why a primary volume can't be in a set until somebody acts. skipped is why it isn't in the last one,
+	// or why the parts in a copy are unknown.
 	refusal, skipped error
-	// replacesSchedule is true if this cluster takes sets instead of scheduled snapshots.
+	// replacesSchedule is true if it gets sets in this cluster instead of scheduled snapshots.
 	replacesSchedule bool
-	// newestSet is the time of the newest set that all copies in this cluster hold, or zero.
+	// parts are those that a copy holds. newestSet is the time of the newest whole set in the group's copies, or zero
+	// if this one has no part of that.
+	parts     []group.Part
 	newestSet time.Time
 }
 
-// findGroups gives each volume its group, and hands the groups that are primary here to TakeSets.
+// findGroups gives each volume of a group its membership, and hands the volumes that get sets here to TakeSets. A group
+// can have primary images and copies at the same time, and each cluster then takes the sets of its own.
 func (r *round) findGroups(ctx context.Context) {
 	byLocation := map[volume.Location]*agentVolume{}
 	annotations := map[string]group.Annotations{}
@@ -46,98 +46,99 @@ func (r *round) findGroups(ctx context.Context) {
 	}
 	primary := map[string]primaryGroup{}
 	for namespace, values := range annotations {
-		g := newGroup(group.Members(r.reading.Local, namespace), byLocation)
-		if !values.IsGroup(len(g.members)) {
+		members := volume.Filter(group.Members(r.reading.Local, namespace),
+			func(s *volume.Side) bool {
+				return byLocation[s.Location] == nil || byLocation[s.Location].Release == nil
+			})
+		if !values.IsGroup(len(members)) {
 			continue
 		}
-		for _, v := range g.volumes {
-			v.group = g
+		byRole := map[Role][]*agentVolume{}
+		for _, member := range members {
+			if v := byLocation[member.Location]; v != nil {
+				v.group, byRole[v.role] = &membership{}, append(byRole[v.role], v)
+			}
 		}
-		sides := g.primarySides()
-		if len(sides) == 0 {
-			g.skipped = cmp.Or(g.checkCopies(), g.readParts(ctx))
-			continue
+		readParts(ctx, byRole[StandbyRole])
+		if taking := chooseForSets(ctx, byRole[PrimaryRole], values); len(taking) > 0 {
+			primary[namespace] = r.describePrimary(ctx, taking)
+			r.noteProgress(primary[namespace], taking)
 		}
-		if g.check(ctx, sides, values); g.refusal != nil || g.skipped != nil {
-			continue
-		}
-		primary[namespace] = g.describePrimary(ctx, r.now)
-		progress := r.sets.progressOf(namespace)
-		// While the sets keep failing, copies that don't fit together are better than old ones.
-		isFailing := progress.err != nil && r.now.Sub(progress.failingSince) >= group.Interval(sides).Duration()
-		g.skipped, g.replacesSchedule = progress.err, !isFailing
 	}
 	r.sets.replaceGroups(primary)
 }
 
-func newGroup(members []*volume.Side, byLocation map[volume.Location]*agentVolume) *consistencyGroup {
-	g := &consistencyGroup{}
-	for _, member := range members {
-		switch v := byLocation[member.Location]; {
-		case v == nil:
-			g.members = append(g.members, member.Location)
-			g.refusal = obstacle.Refuse("PVC %s is in pool %s, which isn't one of the volume agent's pools. Add that "+
-				"pool to the agents, or move the PVC to another namespace. %s", member.Claim.Name, member.PoolName,
-				group.OptOut)
-		case v.Release == nil:
-			g.members, g.volumes = append(g.members, member.Location), append(g.volumes, v)
-		}
+// chooseForSets returns the primary volumes of a group that can be in its next set, and notes why the others can't.
+func chooseForSets(ctx context.Context, primary []*agentVolume, annotations group.Annotations) []*agentVolume {
+	taking := volume.Filter(primary, func(v *agentVolume) bool { return v.group.admits(v.checkCanBeInSet(ctx)) })
+	if len(taking) == 0 {
+		return nil
 	}
-	return g
+	err := observe.CheckCanTakeSet(ctx, volume.Sources(taking), annotations)
+	return volume.Filter(taking, func(v *agentVolume) bool { return v.group.admits(err) })
 }
 
-func (g *consistencyGroup) primarySides() []*volume.Side {
-	var sides []*volume.Side
-	for _, v := range volume.Filter(g.volumes, func(v *agentVolume) bool { return v.role == PrimaryRole }) {
-		sides = append(sides, v.From)
-	}
-	return sides
-}
-
-// check finds out whether this cluster can take sets of the group.
-func (g *consistencyGroup) check(ctx context.Context, primary []*volume.Side, annotations group.Annotations) {
-	for _, v := range g.volumes {
-		// That is normal in the middle of a failover.
-		if v.role != PrimaryRole || v.From.Image.Phase() != rbd.Primary {
-			g.skipped = notPrimaryError(v.Key.Name)
-			return
-		}
-		if g.skipped = v.seen.Sites[0].WayErr; g.skipped != nil {
-			return
-		}
-	}
-	if err := observe.CheckCanTakeSet(ctx, primary, annotations); obstacle.IsRefused(err) {
-		g.refusal = cmp.Or(g.refusal, err)
+// admits notes why a volume is left out of the sets, and returns whether there is no such reason.
+func (m *membership) admits(err error) bool {
+	if obstacle.IsRefused(err) {
+		m.refusal = err
 	} else {
-		g.skipped = err
+		m.skipped = err
 	}
+	return err == nil
+}
+
+// checkCanBeInSet only refuses a volume if no other check of the status reports the cause.
+func (v *agentVolume) checkCanBeInSet(ctx context.Context) error {
+	site, standby := &v.seen.Sites[0], v.standby()
+	_, hasData := standby.Image.NewestComplete()
+	switch elsewhere := cmp.Or(site.WayErr, site.ManagedErr); {
+	case v.From.Image.Phase() != rbd.Primary:
+		// That is normal in the middle of a failover.
+		return notPrimaryError(v.Key.Name)
+	case elsewhere != nil:
+		return obstacle.Pending("%v", elsewhere)
+	case standby.IsRead && !hasData && !standby.Image.IsPrimary():
+		// volume protect holds its lock for all of that time.
+		return obstacle.Pending("PVC %s is still getting its first copy", v.Key.Name)
+	}
+	return observe.CheckCanBeInSet(ctx, v.From)
 }
 
 func notPrimaryError(claim string) error {
-	return obstacle.Refuse("PVC %s has no writable primary image in this cluster, and a set needs all volumes of the "+
-		"group", claim)
+	return obstacle.Pending("PVC %s has no writable primary image in this cluster", claim)
 }
 
-// describePrimary returns what TakeSets needs to know about a group whose volumes are all primary.
-func (g *consistencyGroup) describePrimary(ctx context.Context, now time.Time) primaryGroup {
+// noteProgress tells the volumes that get sets how the last attempt has ended.
+func (r *round) noteProgress(g primaryGroup, taking []*agentVolume) {
+	progress := r.sets.progressOf(g.namespace)
+	// While the sets keep failing, copies that don't fit together are better than old ones.
+	isFailing := progress.err != nil && r.now.Sub(progress.failingSince) >= g.interval.Duration()
+	for _, v := range taking {
+		v.group.skipped, v.group.replacesSchedule = progress.err, !isFailing
+	}
+}
+
+// describePrimary returns what TakeSets needs to know about the volumes of a group that get sets.
+func (r *round) describePrimary(ctx context.Context, taking []*agentVolume) primaryGroup {
 	described := primaryGroup{
-		namespace: g.volumes[0].Key.Namespace, interval: group.Interval(g.primarySides()), seenAt: now,
+		namespace: taking[0].Key.Namespace, interval: group.Interval(volume.Sources(taking)), seenAt: r.now,
 		hasFallback: true,
 	}
-	for i, v := range g.volumes {
+	for i, v := range taking {
 		s, standby := v.From, v.standby()
 		side := volume.Side{Location: s.Location, Image: s.Image}
 		side.PV, side.Claim = s.PV.DeepCopy(), s.Claim.DeepCopy()
-		described.members = append(described.members, primaryMember{side, standby.IsRead && !v.hasCompleteCopy()})
+		described.members = append(described.members, primaryMember{side, standby.IsRead && !v.isSettled})
 
 		// A record that can't be read only leads to an attempt, which reports that.
 		last, _ := observe.LastSet(ctx, s)
-		// A rehearsal can take a set of some of the members.
-		isOfOtherSet := i > 0 && !last.Set.Equal(described.lastSet)
+		// A volume can have joined or left, and a rehearsal can take a set of some of the members.
+		isOfOtherSet := last.Size != len(taking) || i > 0 && !last.Set.Equal(described.lastSet)
 		if i == 0 || last.Set.Before(described.lastSet) {
 			described.lastSet = last.Set
 		}
-		isRecent := func(at time.Time) bool { return at.After(last.Set) && at.Before(now) }
+		isRecent := func(at time.Time) bool { return at.After(last.Set) && at.Before(r.now) }
 		hasRestarted := isRecent(standby.MirrorRestarted) || isRecent(standby.Agent.Record.Group.Failed)
 		isAtSet := group.Member{Image: s.Image, Last: last}.IsAtSet()
 		described.hasLostSet = described.hasLostSet || hasRestarted || isOfOtherSet || !isAtSet
@@ -147,25 +148,21 @@ func (g *consistencyGroup) describePrimary(ctx context.Context, now time.Time) p
 	return described
 }
 
-// readParts finds the sets that the copies hold.
-func (g *consistencyGroup) readParts(ctx context.Context) error {
-	var held [][]time.Time
-	times := map[time.Time]time.Time{}
-	for _, v := range g.volumes {
-		var err error
-		if v.parts, err = observe.Parts(ctx, v.From, v.From.Image); err != nil {
-			return err
+// readParts finds the sets that the copies of a group hold.
+func readParts(ctx context.Context, copies []*agentVolume) {
+	held := group.Holdings{}
+	for _, v := range copies {
+		v.group.parts, v.group.skipped = observe.Parts(ctx, v.From, v.To.Image)
+		if _, hasData := v.From.Image.NewestComplete(); hasData && v.seen.Sites[0].ManagedErr == nil {
+			held[v.From.Location] = v.group.parts
 		}
-		var sets []time.Time
-		for _, part := range v.parts {
-			sets, times[part.Set] = append(sets, part.Set), part.Time
+	}
+	newest := held.NewestWhole()
+	for _, v := range copies {
+		if newest.Has(v.From.Location) {
+			v.group.newestSet = newest.Time
 		}
-		held = append(held, sets)
 	}
-	if len(held) == len(g.members) {
-		g.newestSet = times[group.NewestCommon(held)]
-	}
-	return nil
 }
 
 // restoreSchedules gives an ordinary schedule to each primary image that no longer gets sets, and removes the record
@@ -195,17 +192,6 @@ func (r *round) restoreSchedules(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// checkCopies names a member that can't get its part of a set in the standby cluster.
-func (g *consistencyGroup) checkCopies() error {
-	for _, v := range g.volumes {
-		if v.role != StandbyRole || !v.isSettled {
-			return obstacle.Refuse("PVC %s has no copy that follows its original, and a set needs all volumes of the "+
-				"group", v.Key.Name)
-		}
-	}
-	return nil
-}
-
 // groupRecord returns what the agent publishes about the group of a volume, given the state of its points.
 func (v *agentVolume) groupRecord(newestSet, now time.Time) records.Group {
 	record := records.Group{Annotation: v.annotation}
@@ -219,8 +205,13 @@ func (v *agentVolume) groupRecord(newestSet, now time.Time) records.Group {
 		if record.Failed = last.Failed; v.From.Image.Report.IsError() {
 			record.Failed = now.UTC().Truncate(time.Second)
 		}
-		if hasLostSet := newestSet.Before(last.NewestSet); hasLostSet || last.Since.IsZero() {
+		if _, hasData := v.From.Image.NewestComplete(); !hasData {
+			record.Since = time.Time{}
+		} else if hasLostSet := newestSet.Before(last.NewestSet); hasLostSet || last.Since.IsZero() {
 			record.Since = now.UTC().Truncate(time.Second)
+		}
+		if record.Seen = last.Seen; len(v.group.parts) > 0 {
+			record.Seen = group.Witness(v.From.Image, v.group.parts)
 		}
 	}
 	return record

@@ -41,7 +41,7 @@ func (r *round) keepPoints(ctx context.Context) error {
 func (v *agentVolume) describeForPoints() points.Volume {
 	described := points.Volume{Pair: v.Reversed(), IsStandby: v.role == StandbyRole && v.Release == nil}
 	if v.group != nil {
-		described.Members, described.Parts, described.NewestSet = v.group.members, v.parts, v.group.newestSet
+		described.IsInGroup, described.Parts, described.NewestSet = true, v.group.parts, v.group.newestSet
 	}
 	if !described.IsStandby {
 		described.IsPrimary = v.role == PrimaryRole && !v.From.Image.IsHidden

@@ -30,15 +30,16 @@ type primaryGroup struct {
 	// seenAt is when the round began, and lastSet is the oldest of the sets that the members were last a part of.
 	seenAt, lastSet time.Time
 	// hasLostSet is true if the standby is about to have no set, or already has none, because of another snapshot or a
-	// restart of rbd-mirror.
+	// restart of rbd-mirror, or if its last set has other volumes than these.
 	hasLostSet bool
 	// hasFallback is true if sets have taken the place of all members' schedules.
 	hasFallback bool
 }
 
 type primaryMember struct {
-	side  volume.Side
-	isNew bool
+	side volume.Side
+	// isTakenOver is as in group.Member.
+	isTakenOver bool
 }
 
 // setProgress is what the attempts for one group have led to.

@@ -118,7 +118,7 @@ func readMembers(
 		if i == 0 {
 			lastSet = last.Set
 		}
-		member := group.Member{Image: s.Image, Last: last, IsNew: g.members[i].isNew}
+		member := group.Member{Image: s.Image, Last: last, IsTakenOver: g.members[i].isTakenOver}
 		if member.HoldsUp(g.interval, due, time.Now()) {
 			return true, lastSet, nil
 		}

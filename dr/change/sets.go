@@ -1,6 +1,7 @@
 package change
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -17,29 +18,25 @@ import (
 func TakeSet(ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd.Interval) (rbd.TakenSet, error) {
 	var taken rbd.TakenSet
 	err := r.Change(ctx, sides[0], "take a set of snapshots", func() error {
-		members, last := make([]rbd.SetMember, len(sides)), make([]records.LastSet, len(sides))
-		for i, s := range sides {
-			var err error
-			if last[i], _, err = records.LastSets.Get(ctx, s, s.ImageName); err != nil {
-				return err
-			}
-			label := group.Member{Image: s.Image, Last: last[i]}.Label(s.Claim.Namespace)
-			members[i] = rbd.SetMember{Pool: s.PoolName, Image: s.ImageName, Label: label, Size: s.Image.Size}
-			// The second of a set is its ID, so two sets can't share one.
-			if wait := time.Until(last[i].Set.Add(time.Second)); wait > 0 && wait <= time.Second {
-				time.Sleep(wait)
-			}
+		all, err := readMembers(ctx, sides)
+		if err != nil {
+			return err
 		}
-		var err error
+		plan := group.PlanSet(sides[0].Claim.Namespace, all)
+		var members []rbd.SetMember
+		for i, s := range sides {
+			members = append(members,
+				rbd.SetMember{Pool: s.PoolName, Image: s.ImageName, Label: plan.Labels[i], Size: s.Image.Size})
+		}
 		if taken, err = rbd.TakeSet(ctx, sides[0].Pool().Call, members); err != nil {
 			return err
 		}
 		changed := map[string]records.LastSet{}
 		for i, s := range sides {
-			if last[i].Set, last[i].Snapshot = taken.Set, taken.Snapshots[i]; every != 0 {
-				last[i].Interval = every
+			changed[s.Spec()] = records.LastSet{
+				Set: taken.Set, ID: taken.ID, Snapshot: taken.Snapshots[i], IsMember: plan.IsMember[i],
+				Interval: cmp.Or(every, all[i].Last.Interval), Size: len(sides),
 			}
-			changed[s.Spec()] = last[i]
 		}
 		return forEachPool(sides, func(inPool []*volume.Side) error {
 			wanted := records.Omap{}
@@ -50,6 +47,18 @@ func TakeSet(ctx context.Context, r *run.Runner, sides []*volume.Side, every rbd
 		})
 	})
 	return taken, err
+}
+
+func readMembers(ctx context.Context, sides []*volume.Side) ([]group.Member, error) {
+	var members []group.Member
+	for _, s := range sides {
+		last, _, err := records.LastSets.Get(ctx, s, s.ImageName)
+		if err != nil {
+			return nil, err
+		}
+		members = append(members, group.Member{Location: s.Location, Image: s.Image, Last: last})
+	}
+	return members, nil
 }
 
 // PostponeSchedules gives the members of a group the fallback for a set of this time. Unless isUrgent is true, the

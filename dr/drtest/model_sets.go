@@ -9,6 +9,7 @@ import (
 
 func (s *ModelSite) takeSet(members []rbd.SetMember) (rbd.TakenSet, error) {
 	taken := rbd.TakenSet{Set: time.Now().Add(s.ClockAhead).UTC().Truncate(time.Second)}
+	taken.ID = slices.MaxFunc([]time.Time{taken.Set, members[0].Label.Set}, time.Time.Compare)
 	for _, member := range members {
 		i := s.open(member.Image)
 		if i == nil || !i.IsPrimary() {
@@ -19,7 +20,8 @@ func (s *ModelSite) takeSet(members []rbd.SetMember) (rbd.TakenSet, error) {
 			label.Previous, label.PreviousSet = i.Newest().ID, time.Time{}
 		}
 		due := nextDue(rbd.ScheduleFor(s.Schedules, "pool", i.name), taken.Set)
-		label.Set, label.MirrorUUID, label.Until = taken.Set, s.name, taken.Set.Add(due.Sub(taken.Set)/2)
+		label.Set, label.Time = taken.ID, taken.Set
+		label.MirrorUUID, label.Until = s.name, taken.Set.Add(due.Sub(taken.Set)/2)
 		i.SetLabel = Encode(label)
 		taken.Snapshots = append(taken.Snapshots, s.Snapshot(i, "primary", "primary").ID)
 		if !s.LeavesLabels {

@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -21,15 +25,15 @@ var errNotForAll = errors.New("nothing was changed, because --as-of only goes ah
 
 // settleWish returns the wish that the command goes by. It shows the instant that a relative time stands for, and puts
 // that instant into the advice to run the command again.
-func settleWish(r *run.Runner, asked state.Wish, listings []*state.Listing) state.Wish {
-	wish := asked.Resume(listings, time.Now())
+func settleWish(ctx context.Context, r *run.Runner, asked state.Wish, listings []*state.Listing) (state.Wish, error) {
+	wish, err := asked.Settle(r.ForLongRequest(ctx), listings, time.Now())
 	if wish.AsOf.Equal(asked.AsOf) {
 		wish.Announce(r)
-		return wish
+		return wish, err
 	}
 	r.Command = r.Command.Replace(volume.FormatAsOf(asked.AsOf), volume.FormatAsOf(wish.AsOf))
 	r.Announce("An earlier run had the same --as-of, so this one keeps to its time, %s.", volume.FormatAsOf(wish.AsOf))
-	return wish
+	return wish, err
 }
 
 // checkCanGoBack refuses to go back if that could fill a pool, which would block the writes to all of its volumes, or
@@ -93,10 +97,39 @@ func explainNoPoint(r *run.Runner, d *delivery) error {
 	return err
 }
 
+// adviseOnOthers returns, for each namespace in which only some volumes have no point, the command for the others.
+// words are the name of the command, its contexts and its flags.
+func adviseOnOthers(all []*delivery, words ...string) error {
+	var errs []error
+	namespaces := byNamespace(all)
+	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
+		others := pvc.Selection{Namespace: namespace}
+		for _, d := range namespaces[namespace] {
+			if d.choice.Exists() && d.Owner.Release != nil {
+				others.Names = append(others.Names, pvc.VolumePrefix+d.Owner.VolumeName())
+			} else if d.choice.Exists() {
+				others.Names = append(others.Names, d.Owner.Key.Name)
+			}
+		}
+		lacksPoint := func(d *delivery) bool { return obstacle.IsRefused(d.choice.Err) }
+		if len(others.Names) > 0 && slices.ContainsFunc(namespaces[namespace], lacksPoint) {
+			errs = append(errs, advice.Error{
+				Err:     obstacle.Refuse("to take back only the volumes of namespace %s that have a point, run", namespace),
+				Command: advice.Volume(slices.Concat(words, others.Arguments())...),
+			})
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // showPoint tells the user which point the volume gets in the named cluster, or that it already has it.
 func showPoint(r *run.Runner, d *delivery, cluster string) {
 	c := d.choice
 	d.Owner.DataTime = new(c.Time)
+	if c.IsWritten && c.Wish.Returns && !c.HasLaterWrites {
+		r.Say(d, "an earlier run has already given it the data of %s, so nothing more is discarded", c.Time)
+		return
+	}
 	if c.IsWritten {
 		// Any other time makes it a new command. This one chooses the same points for all volumes, as a rule.
 		again := c.Wish.AsOf.Add(time.Second)

@@ -39,7 +39,15 @@ func Forced(ctx context.Context, o run.Options, from, to volume.Cluster, choices
 		r.RecordError(err)
 		run.Steps(ctx, r, promotions, f.steps())
 		f.conclude(ctx, promotions)
-		return nil
+		if f.wish.IsNewest() {
+			return nil
+		}
+		var deliveries []*delivery
+		for _, t := range promotions {
+			deliveries = append(deliveries, &t.delivery)
+		}
+		return adviseOnOthers(deliveries, "failover", from.Name, to.Name, "--force", "--as-of",
+			volume.FormatAsOf(f.wish.AsOf))
 	})
 }
 

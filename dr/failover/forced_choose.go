@@ -29,10 +29,10 @@ func (f *forcedFailover) list(ctx context.Context, promotions []*promotion) erro
 		t.readPeer(ctx)
 		return nil
 	})
-	var err error
+	var err, wishErr error
 	f.namespaces, err = state.List(ctx, listings, f.lost)
-	f.wish = settleWish(f.Runner, f.wish, listings)
-	return err
+	f.wish, wishErr = settleWish(ctx, f.Runner, f.wish, listings)
+	return errors.Join(err, wishErr)
 }
 
 // readPeer reads the image in the other cluster, which has the exact time of each snapshot. It forgets the peer if that

@@ -225,8 +225,14 @@ func (f *forcedFailover) showVerification(t *promotion) {
 func (f *forcedFailover) showSets(promotions []*promotion) {
 	getsSet := byNamespace(volume.Filter(promotions, func(t *promotion) bool { return t.choice.IsOfGroup }))
 	for _, n := range f.namespaces {
-		if _, at := n.NewestSet(); getsSet[n.Name] != nil {
-			f.Inform("Namespace %s is a consistency group, and gets the set of %s.", n.Name, rbd.DataTime{Time: at})
+		if getsSet[n.Name] == nil {
+			continue
+		}
+		set, _ := n.NewestSet()
+		f.Inform("Namespace %s is a consistency group, and gets the set of %s.", n.Name, rbd.DataTime{Time: set.Time})
+		getsKeptPoint := func(t *promotion) bool { return t.choice.GoesBack() && !t.choice.IsInCopy }
+		if why := n.ExplainRestart(); why != nil && slices.ContainsFunc(getsSet[n.Name], getsKeptPoint) {
+			f.Inform("Namespace %s has newer copies, which may not fit together, because %v.", n.Name, why)
 		}
 	}
 }

@@ -115,7 +115,7 @@ func (f *fence) recordRuns(ctx context.Context, s *volume.Side) {
 
 func recordRun(ctx context.Context, pool *volume.Side) error {
 	const keptRuns = 8
-	restarts, err := observe.ReadRestarts(ctx, pool)
+	evidence, err := observe.ReadEvidence(ctx, pool)
 	if err != nil {
 		return err
 	}
@@ -124,6 +124,6 @@ func recordRun(ctx context.Context, pool *volume.Side) error {
 	if err != nil {
 		return err
 	}
-	runs := append(restarts.Fenced, records.MirrorRun{Started: restarts.Last, Ended: now})
+	runs := append(evidence.Fenced, records.MirrorRun{Started: evidence.Restarted, Ended: now})
 	return records.FencedRuns.Put(ctx, pool, "", runs[max(0, len(runs)-keptRuns):])
 }

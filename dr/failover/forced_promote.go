@@ -98,6 +98,9 @@ func (f *forcedFailover) prepare(ctx context.Context, t *promotion) error {
 		}
 		t.Restore = records.Restore{}
 	}
+	if err := points.Supersede(ctx, f.Runner, t.Side, t.Kept()); err != nil {
+		return err
+	}
 	if t.way() == state.Create {
 		// Its record needs the ID of an image that may not exist yet.
 		return nil
@@ -175,10 +178,10 @@ func (f *forcedFailover) chooseAgain(ctx context.Context, t *promotion) error {
 	from, recovery := t.plannedFrom, t.Newest.Recovery
 	t.readPeer(ctx)
 	if t.choice.IsOfGroup {
-		t.Restarts, t.RestartsErr = observe.ReadRestarts(ctx, t.Side)
+		t.Evidence, t.EvidenceErr = observe.ReadEvidence(ctx, t.Side)
 		// The new pod may not have started yet.
-		if at := f.fence.restartOf(t.Side); at.After(t.Restarts.Last) {
-			t.Restarts.Last = at
+		if at := f.fence.restartOf(t.Side); at.After(t.Evidence.Restarted) {
+			t.Evidence.Restarted = at
 		}
 	}
 	if err := f.examine(ctx, t); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -55,7 +56,8 @@ import (
 //	go back                Only after a preparation, and if that comparison has found a difference. The volume is
 //	                       primary where it was. The loop in failOver then repeats the steps from "wait until unused",
 //	                       this time with the repair. The volumes only go back once.
-//	promote                The volume is primary in the receiving cluster, and pods can mount it there.
+//	promote                Only --as-of chooses the sets that the receiving cluster has kept. The volume is primary
+//	                       there, and pods can mount it.
 //	prepare for pods       Its PVC has the size of the image, and the PV that stays behind waits for its next PVC. The
 //	                       user has seen "primary in CLUSTER". Nothing is mirrored back until the next step.
 //	schedule snapshots     The finished failover.
@@ -148,6 +150,9 @@ func (f *plannedFailover) failOver(ctx context.Context, moves []*move) {
 		if !course.Continue(ctx, []run.Step[*move]{{Name: "go back", All: f.goBack, When: (*move).isBetweenClusters}}) {
 			return
 		}
+	}
+	if !course.Continue(ctx, []run.Step[*move]{{Name: "promote", All: f.supersedeSets}}) {
+		return
 	}
 	f.handover = newHandover(f.Runner)
 	defer f.handover.flush()
@@ -474,6 +479,11 @@ func (f *plannedFailover) checkDemotion(ctx context.Context, m *move) error {
 		return m.From.CheckMirrored()
 	}
 	return observe.TransferPendingError(ctx, m.Pair, "hasn't received the last snapshot yet")
+}
+
+// supersedeSets keeps a disaster after the way back from returning to a set from before this failover.
+func (f *plannedFailover) supersedeSets(ctx context.Context, moves []*move) error {
+	return points.SupersedeSets(ctx, f.Runner, volume.Destinations(moves)...)
 }
 
 func (f *plannedFailover) promote(ctx context.Context, m *move) error {

@@ -101,6 +101,7 @@ func (f *restorer) steps() []run.Step[*restoreTask] {
 		[]run.Step[*restoreTask]{{Name: "hide", All: f.hide, When: goesBack}},
 		onlyIf(goesBack, demotion),
 		[]run.Step[*restoreTask]{
+			{Name: "promote", All: f.supersedeSets, When: goesBack},
 			{Name: "promote", Each: f.promoteReceiver, When: goesBack},
 			{Name: "rewrite", Each: f.rewrite, When: goesBack},
 			{Name: "turn around", Each: f.turnAround},
@@ -149,6 +150,11 @@ func (f *restorer) hide(ctx context.Context, tasks []*restoreTask) error {
 	})
 }
 
+// supersedeSets keeps a disaster from bringing back the newest set, which has the discarded data.
+func (f *restorer) supersedeSets(ctx context.Context, tasks []*restoreTask) error {
+	return points.SupersedeSets(ctx, f.Runner, volume.Destinations(tasks)...)
+}
+
 // promoteReceiver makes the side To primary and writable, unless it already is.
 func (f *restorer) promoteReceiver(ctx context.Context, t *restoreTask) error {
 	if !t.To.Image.IsPrimary() {
@@ -175,10 +181,6 @@ func (f *restorer) rewrite(ctx context.Context, t *restoreTask) error {
 // turnAround begins the way back.
 func (f *restorer) turnAround(ctx context.Context, t *restoreTask) error {
 	if d := &t.standby; t.isAway() {
-		// A disaster would otherwise bring back the newest set, which has the discarded data.
-		if err := points.SupersedeSets(ctx, f.Runner, d.Side, d.Kept()); err != nil {
-			return err
-		}
 		if err := change.RemoveSaved(f.ForLongRequest(ctx), f.Runner, d.Side); err != nil {
 			return err
 		}
@@ -196,7 +198,11 @@ func (f *restorer) reveal(ctx context.Context, t *restoreTask) error {
 }
 
 func (f *restorer) handToPods(ctx context.Context, t *restoreTask) error {
-	f.Conclude(t, "restored in %s", f.home)
+	if t.standby.choice.HasLaterWrites {
+		f.Conclude(t, "primary in %s, with what was written since an earlier run took it back", f.home)
+	} else {
+		f.Conclude(t, "restored in %s", f.home)
+	}
 	prepareForPods(ctx, f.Runner, t.home)
 	// The volume agents mustn't continue a comparison from before the rewrite.
 	err := errors.Join(change.ForgetCheckpoint(ctx, f.Runner, t.From), change.ForgetCheckpoint(ctx, f.Runner, t.To))

@@ -61,13 +61,14 @@ func (f *restorer) choose(ctx context.Context, tasks []*restoreTask) error {
 		return obstacle.Refuse("all selected volumes are released, so name those that you want to restore")
 	}
 	namespaces, err := state.List(ctx, listings, tasks[0].home.Cluster)
-	f.wish = settleWish(f.Runner, f.wish, listings)
+	var wishErr error
+	f.wish, wishErr = settleWish(ctx, f.Runner, f.wish, listings)
 	for _, n := range namespaces {
 		for i, choice := range state.Choose(n, f.wish) {
 			byListing[n.Selected[i]].standby.choice = choice
 		}
 	}
-	return err
+	return errors.Join(err, wishErr)
 }
 
 // check refuses a volume that couldn't make the whole trip.
@@ -232,8 +233,14 @@ func (f *restorer) conclude(ctx context.Context, tasks []*restoreTask) error {
 		}
 	case f.isConfirmed:
 		f.ExplainUnfinished()
+	default:
+		var deliveries []*delivery
+		for _, t := range tasks {
+			deliveries = append(deliveries, &t.standby)
+		}
+		return adviseOnOthers(deliveries, "restore", f.home, f.standby, "--as-of", volume.FormatAsOf(f.wish.AsOf))
 	}
-	return nil //nolint:nilerr // The report already has that error.
+	return nil
 }
 
 // showUndo prints the command that brings the discarded data back. That is one for all volumes, unless their data was

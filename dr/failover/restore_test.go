@@ -98,7 +98,12 @@ func finishRestore(d *damage, killed *drtest.Command) {
 	default:
 		drtest.RequireData(t, d.bad, w.East.Read("a"), about)
 	}
-	w.Command().Must(drtest.RestoreAsOf(d.before))
+	again := w.Command()
+	if err := drtest.RestoreAsOf(d.before)(again); err != nil {
+		require.NotEqual(t, d.good, want, about)
+		require.ErrorContains(t, err, "--accept=repeated", about)
+	}
+	require.Equal(t, slices.Equal(d.good, want), strings.Contains(again.Output(), "a: restored in east"), about)
 	requireRestored(w, want, about)
 	for _, name := range d.Names[1:] {
 		require.True(t, w.East.IsMountable(name), about)
@@ -167,9 +172,13 @@ func TestRelativeTimeMeansTheSameInstantWhenTheCommandIsRepeated(t *testing.T) {
 		time.Sleep(3 * time.Hour)
 		require.Contains(t, w.Command().Must(restore), "keeps to its time, "+volume.FormatAsOf(good.Time))
 		requireRestored(w, good.Data, "after the second run")
+		time.Sleep(3 * time.Hour)
+		third := w.Command()
+		require.Contains(t, third.Must(restore), "nothing more is discarded")
+		require.Empty(t, third.Written)
 		written := w.East.Write("a", "pod")
-		w.Command().Must(restore)
-		drtest.RequireData(t, written, w.East.Read("a"), "after the third run")
+		_ = w.Command().RequireDoubt(restore, volume.RepeatedDoubt, "a")
+		drtest.RequireData(t, written, w.East.Read("a"), "after the fourth run")
 	})
 }
 

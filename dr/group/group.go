@@ -3,8 +3,9 @@
 //
 // In each interval, the agent of the primary cluster takes a labeled mirror snapshot of every member while none of them
 // can be written. These sets take the place of the scheduled snapshots, and the next one waits until all members have
-// received the last (taking.go). The copies in the standby cluster therefore always have a set in common (parts.go).
-// Package points keeps some of those as recovery points (sets.go).
+// received the last (taking.go). The copies in the standby cluster therefore always have a set in common (parts.go),
+// and package points keeps some of those as recovery points. Each set records its members and its place in the order,
+// so a volume that can't be in a set doesn't take it from the others (sets.go).
 package group
 
 import (
@@ -41,12 +42,19 @@ func (a Annotations) IsGroup(members int) bool { return members > 1 && !slices.C
 // application wait for more than five seconds. It is the largest size for which make bench-groups has ruled that out.
 const MaxSize = 160
 
+// maxConsentedSize is the number of members whose Roster still fits into a label.
+const maxConsentedSize = 2000
+
 // OptOut ends a message about a namespace that can't get sets.
 const OptOut = "If its volumes needn't fit together after a disaster, annotate the namespace with " +
 	v1alpha1.ConsistencyGroupAnnotation + "=false"
 
 // CheckSize refuses a group that is too large, unless an admin has asked for it.
 func (a Annotations) CheckSize(members int) error {
+	if members > maxConsentedSize {
+		return obstacle.Refuse("the namespace has %d protected volumes, and a set can have at most %d. %s", members,
+			maxConsentedSize, OptOut)
+	}
 	if members <= MaxSize || slices.Contains(a, on) {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -16,51 +17,97 @@ import (
 //	between transfers    The head has the newest set, and the newest snapshot has the set before it.
 //	during a transfer    The incomplete snapshot has the set that arrived last.
 
-// Part is the data of one volume in a set, as its copy holds it.
+// Part is the data of one volume in a set.
 type Part struct {
-	// Set is the ID of the set, and Time is the time of its data. They only differ if the primary's clock is ahead.
-	Set, Time time.Time
+	// Set is the ID of the set, and Time is the time of its data. IsUpperBound is true if Time is only when the
+	// transfer began, because the primary's clock is ahead.
+	Set, Time    time.Time
+	IsUpperBound bool
+	// IsUnusable is true if the part only shows that the volume belongs to the set.
+	IsUnusable bool
+
+	// These fields are for a part in a copy. Members is empty in format 3.
+	Members Roster
 	// Snapshot is the ID of the copy's snapshot that has the data, or rbd.Head.
 	Snapshot uint64
 	// IsNewest is true if the copy has no newer complete data.
 	IsNewest bool
+
+	// These fields are for a part in a recovery point, and are those of its record.
+	Size        int
+	IsTemporary bool
 }
 
-// Restarts is what is known about the starts of the rbd-mirror that writes a copy. A daemon that is killed during a
-// transfer can replace the transfer's snapshot with one that has a part of the new data, or can skip an object.
-type Restarts struct {
-	// Last is when the daemon last started or was killed.
-	Last time.Time
+// Evidence is what decides whether a copy holds the sets that its label names. Most of it is about the starts of
+// rbd-mirror. A daemon that is killed during a transfer can replace the transfer's snapshot with one that has a part of
+// the new data, or can skip an object.
+type Evidence struct {
+	// Restarted is when the daemon last started or was killed.
+	Restarted time.Time
 	// Fenced are the runs of the daemon that forced failovers have ended, from the oldest to the newest. Such a restart
 	// doesn't count against the snapshots from before it, so that the namespaces which fail over later keep their sets.
 	Fenced []records.MirrorRun
 	// Failed is when the daemon was last seen to have given up on this copy. Its next attempt is like a restart.
 	Failed time.Time
+	// Seen is what the volume agent has already proved. No later event can undo that, except for a transfer.
+	Seen records.SeenSets
+	// Original is the image in the primary cluster, or zero. Its snapshots have their times by the label's clock.
+	Original rbd.Image
 }
 
 // hasRunSince returns whether the same daemon has been copying since a time, and has created the snapshot.
-func (r Restarts) hasRunSince(since time.Time, s rbd.Snapshot) bool {
-	for _, run := range r.Fenced {
+func (e Evidence) hasRunSince(since time.Time, s rbd.Snapshot) bool {
+	for _, run := range e.Fenced {
 		if !rbd.ParseTime(s.Timestamp).After(run.Ended) {
-			return run.Started.Before(since) && (r.Failed.Before(since) || r.Failed.After(run.Ended))
+			return run.Started.Before(since) && (e.Failed.Before(since) || e.Failed.After(run.Ended))
 		}
 	}
-	return r.Last.Before(since) && r.Failed.Before(since)
+	return e.Restarted.Before(since) && e.Failed.Before(since)
+}
+
+// hasSeen returns whether the agent has found a set in the copy, and no transfer has begun or ended since.
+func (e Evidence) hasSeen(i rbd.Image, set time.Time) bool {
+	present := Witness(i, nil)
+	isUnchanged := e.Seen.ImageID == present.ImageID && e.Seen.Snapshot == present.Snapshot &&
+		e.Seen.IsComplete == present.IsComplete
+	return isUnchanged && slices.ContainsFunc(e.Seen.Sets, set.Equal)
+}
+
+// takenAt returns when the original took the snapshot that a copy has received, or else when its transfer began.
+func (e Evidence) takenAt(copied rbd.Snapshot) time.Time {
+	isSource := func(s rbd.Snapshot) bool { return s.ID == copied.Namespace.PrimaryID && s.IsOwn() }
+	if i := slices.IndexFunc(e.Original.Snapshots, isSource); i >= 0 {
+		return rbd.ParseTime(e.Original.Snapshots[i].Timestamp)
+	}
+	return rbd.ParseTime(copied.Timestamp)
+}
+
+// Witness returns the record that a copy holds these parts in its present state.
+func Witness(i rbd.Image, parts []Part) records.SeenSets {
+	last := i.NewestNonOrphan()
+	seen := records.SeenSets{ImageID: i.ID, Snapshot: last.ID, IsComplete: last.Namespace.Complete}
+	for _, part := range parts {
+		seen.Sets = append(seen.Sets, part.Set)
+	}
+	return seen
 }
 
 // PartsOf returns the parts of sets that a copy is certain to hold, from the oldest to the newest. namespace is that of
 // its PVC.
-func PartsOf(i rbd.Image, namespace string, restarts Restarts) []Part {
+func PartsOf(i rbd.Image, namespace string, e Evidence) []Part {
 	complete, _ := i.NewestComplete()
-	received, before := setsOf(i, complete, namespace)
+	label := i.Label()
+	received, before := setsOf(i, label, namespace, e)
 	began := rbd.ParseTime(complete.Timestamp)
-	part := func(set time.Time, snapshot uint64) Part {
-		at := slices.MinFunc([]time.Time{set, began}, time.Time.Compare)
-		return Part{Set: set, Time: at, Snapshot: snapshot, IsNewest: set.Equal(received)}
+	part := func(set instant, snapshot uint64) Part {
+		return Part{
+			Set: set.id, Time: slices.MinFunc([]time.Time{set.at, began}, time.Time.Compare), Snapshot: snapshot,
+			IsUpperBound: began.Before(set.at), IsNewest: set == received, Members: Roster(label.Members),
+		}
 	}
 	last := i.NewestNonOrphan()
 	switch {
-	case received.IsZero() || !restarts.hasRunSince(began, last):
+	case received.id.IsZero() || !e.hasRunSince(began, last) && !e.hasSeen(i, received.id):
 		return nil
 	case i.IsHalfCopied() && i.CanTransferChangeItsSnapshot():
 		return nil
@@ -69,18 +116,26 @@ func PartsOf(i rbd.Image, namespace string, restarts Restarts) []Part {
 	case last.ID != complete.ID:
 		return nil
 	}
+	// The times of restarts are by this cluster's clock, so what the primary's is known to be ahead is taken off.
+	since := before.at.Add(-max(0, received.at.Sub(began)))
 	// The snapshot of a first copy is empty, whatever the primary believes the standby to have had.
-	hasSetBefore := !before.IsZero() && rbd.ParseTime(i.Created).Before(before) && restarts.hasRunSince(before, last)
-	if !hasSetBefore || len(i.UserSnapshots) > i.Label().UserSnapshots {
+	isProved := rbd.ParseTime(i.Created).Before(since) && e.hasRunSince(since, last) || e.hasSeen(i, before.id)
+	if before.id.IsZero() || !isProved || len(i.UserSnapshots) > label.UserSnapshots {
 		return []Part{part(received, rbd.Head)}
 	}
 	return []Part{part(before, complete.ID), part(received, rbd.Head)}
 }
 
-// setsOf returns the IDs of the sets that the newest complete transfer and the one before it have brought. Each is
-// zero unless the label of the copy proves it.
-func setsOf(i rbd.Image, complete rbd.Snapshot, namespace string) (received, before time.Time) {
-	label := i.Label()
+// instant is the ID of a set, and its time by the primary's clock.
+type instant struct{ id, at time.Time }
+
+// setsOf returns the sets that the newest complete transfer and the one before it have brought. Each is zero unless the
+// label of the copy proves it.
+func setsOf(i rbd.Image, label rbd.SetLabel, namespace string, e Evidence) (received, before instant) {
+	complete, _ := i.NewestComplete()
+	// In format 3, the ID of a set is also its time.
+	own := instant{label.Set, cmp.Or(label.Time, label.Set)}
+	previous := instant{label.PreviousSet, cmp.Or(label.PreviousTime, label.PreviousSet)}
 	// A label outlasts a forced promotion, and a clone inherits it. A copy in the trash has no global ID.
 	isOfImage := label.GlobalID == i.Mirroring.GlobalID || i.Mirroring.GlobalID == ""
 	isOwn := isOfImage && label.Namespace == namespace && label.MirrorUUID == complete.Namespace.PrimaryUUID
@@ -88,25 +143,9 @@ func setsOf(i rbd.Image, complete rbd.Snapshot, namespace string) (received, bef
 	case !isOwn || i.IsPrimary() || !complete.IsCompleteCopy() || complete.IsDemotion():
 	case source == label.Previous:
 		// The label arrives just before its snapshot is marked as complete.
-		return label.PreviousSet, time.Time{}
-	case source > label.Previous && !rbd.ParseTime(complete.Timestamp).After(label.Until):
-		return label.Set, label.PreviousSet
+		return previous, instant{}
+	case source > label.Previous && (!e.takenAt(complete).After(label.Until) || e.hasSeen(i, label.Set)):
+		return own, previous
 	}
-	return time.Time{}, time.Time{}
-}
-
-// NewestCommon returns the ID of the newest set that all members have, or zero. Each element has the sets of one
-// member.
-func NewestCommon(members [][]time.Time) time.Time {
-	var newest time.Time
-	if len(members) == 0 {
-		return newest
-	}
-	for _, set := range members[0] {
-		lacksSet := func(sets []time.Time) bool { return !slices.ContainsFunc(sets, set.Equal) }
-		if set.After(newest) && !slices.ContainsFunc(members, lacksSet) {
-			newest = set
-		}
-	}
-	return newest
+	return instant{}, instant{}
 }

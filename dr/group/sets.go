@@ -1,7 +1,6 @@
 package group
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -10,101 +9,128 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// Points has the finished recovery points of each member of a group in one cluster, from the oldest to the newest.
-// Every member has an entry, even if it has no points.
-type Points map[volume.Location][]records.Point
+// This file puts the parts that a cluster has together to sets, and says who belongs to each.
 
-// Set is a set that a cluster has kept.
+// Holdings has the parts of sets that one cluster has of each volume of a namespace, in its copy or as points. A volume
+// without any part has an entry too, unless it can't be in a set, which is how it stops counting against one.
+type Holdings map[volume.Location][]Part
+
+// Set is what a cluster has of a set.
 type Set struct {
-	// ID is the field Set of its points, and Time is the time of their data.
+	// ID identifies the set within its namespace, and later sets have greater IDs. Time is the time of its data.
 	ID, Time time.Time
-	Points   map[volume.Location]records.Point
+	// Parts has the first usable part of each volume that has one. That can include a volume which was still joining.
+	Parts map[volume.Location]Part
+	// IsWhole is true if none of its members lacks its part.
+	IsWhole bool
+
+	rosters []Roster
+	// size is the number of points that it was kept with, and holders has the volumes with a part, usable or not.
+	size    int
+	holders map[volume.Location]bool
+	// isUnfinished is true if the agent is still cloning its parts.
+	isUnfinished bool
 }
 
 // Exists returns false for the zero Set.
 func (s Set) Exists() bool { return !s.ID.IsZero() }
 
-// Latest returns the earliest value of --as-of that chooses the set.
+// Has returns whether a volume has its part of the set.
+func (s Set) Has(l volume.Location) bool {
+	_, has := s.Parts[l]
+	return has
+}
+
+// Latest returns the earliest value of --as-of that chooses the set for all of its volumes.
 func (s Set) Latest() time.Time {
 	latest := s.Time
-	for _, p := range s.Points {
+	for _, p := range s.Parts {
 		latest = slices.MaxFunc([]time.Time{latest, p.Time}, time.Time.Compare)
 	}
 	return latest
 }
 
-// WholeSets returns the sets that have all the volumes which were members at their time, from the oldest to the newest.
-// A volume that has left the group no longer counts.
-func (all Points) WholeSets() []Set {
+// Sets returns all sets of which there is a part, in the order in which they were taken.
+func (h Holdings) Sets() []Set {
 	byID := map[int64]*Set{}
-	// joined has the first time at which each member is known to have been in the group.
-	joined := map[volume.Location]time.Time{}
-	for member, points := range all {
-		for _, p := range points {
-			if _, isKnown := joined[member]; !isKnown && (p.IsWithoutSet || !p.Set.IsZero()) {
-				joined[member] = cmp.Or(p.Set, p.Time)
+	first := map[volume.Location]time.Time{}
+	for location, parts := range h {
+		for _, p := range parts {
+			if earliest, isKnown := first[location]; !isKnown || p.Set.Before(earliest) {
+				first[location] = p.Set
 			}
-			if p.Set.IsZero() {
-				continue
-			}
-			s := byID[p.Set.Unix()]
+			s := byID[p.Set.UnixNano()]
 			if s == nil {
-				s = &Set{ID: p.Set, Time: p.Time, Points: map[volume.Location]records.Point{}}
-				byID[p.Set.Unix()] = s
+				s = &Set{
+					ID: p.Set, Time: p.Time, Parts: map[volume.Location]Part{}, holders: map[volume.Location]bool{},
+					isUnfinished: true,
+				}
+				byID[p.Set.UnixNano()] = s
 			}
-			s.Points[member] = p
-			// The times only differ if the primary's clock is ahead.
-			s.Time = slices.MinFunc([]time.Time{s.Time, p.Time}, time.Time.Compare)
+			s.add(location, p)
 		}
 	}
-	var whole []Set
-	for _, s := range byID {
-		expected := 0
-		for _, first := range joined {
-			if !first.After(s.ID) {
-				expected++
-			}
+	var sets []Set
+	for _, id := range slices.Sorted(maps.Keys(byID)) {
+		s := byID[id]
+		s.IsWhole = !s.isUnfinished || len(s.holders) >= s.size
+		for location := range h {
+			s.IsWhole = s.IsWhole && (s.Has(location) || !s.hasMember(location, first[location]))
 		}
-		if len(s.Points) == expected {
-			whole = append(whole, *s)
-		}
+		sets = append(sets, *s)
 	}
-	slices.SortFunc(whole, func(a, b Set) int { return a.Time.Compare(b.Time) })
-	return whole
+	return sets
 }
 
-// NewestComplete returns the newest set that has all present members and isn't superseded, or the zero Set.
-func (all Points) NewestComplete() Set {
-	for _, s := range slices.Backward(all.WholeSets()) {
-		isSuperseded := slices.ContainsFunc(slices.Collect(maps.Values(s.Points)),
-			func(p records.Point) bool { return p.IsSuperseded })
-		if len(s.Points) == len(all) && !isSuperseded {
+func (s *Set) add(location volume.Location, p Part) {
+	if !s.Has(location) && !p.IsUnusable {
+		s.Parts[location] = p
+	}
+	if p.Members != "" && !slices.Contains(s.rosters, p.Members) {
+		s.rosters = append(s.rosters, p.Members)
+	}
+	s.holders[location], s.size = true, max(s.size, p.Size)
+	s.isUnfinished = s.isUnfinished && p.IsTemporary
+	// The times only differ if the primary's clock is ahead.
+	s.Time = slices.MinFunc([]time.Time{s.Time, p.Time}, time.Time.Compare)
+}
+
+// hasMember is the one place that says who belongs to a set. first is the ID of the volume's oldest part, or zero.
+func (s *Set) hasMember(l volume.Location, first time.Time) bool {
+	switch {
+	case len(s.rosters) > 0:
+		return slices.ContainsFunc(s.rosters, func(r Roster) bool { return r.has(l) })
+	case s.size > 0 && len(s.holders) >= s.size:
+		return s.holders[l]
+	}
+	// Formats 2 and 3 don't record the members, and a point that is gone leaves no name behind.
+	return !first.IsZero() && !first.After(s.ID)
+}
+
+// NewestWhole returns the newest set of which all members have their parts, or the zero Set.
+func (h Holdings) NewestWhole() Set {
+	for _, s := range slices.Backward(h.Sets()) {
+		if s.IsWhole && len(s.Parts) > 0 {
 			return s
 		}
 	}
 	return Set{}
 }
 
-// ForAsOf returns the points among which --as-of may choose for a member. It leaves out the parts of sets that aren't
-// whole. It also leaves out the ordinary points after the newest set, unless every member of that set has one.
-func (all Points) ForAsOf(member volume.Location, at time.Time) []records.Point {
-	sets := volume.Filter(all.WholeSets(), func(s Set) bool { return !s.Latest().After(at) })
-	var newest Set
-	if len(sets) > 0 {
-		newest = sets[len(sets)-1]
+// PartIn returns the part of a set that a recovery point holds. A superseded one is unusable.
+func PartIn(p records.Point) Part {
+	return Part{
+		Set: p.Set, Time: p.Time, Size: p.SetSize, IsTemporary: p.IsTemporary, IsUnusable: p.IsSuperseded,
 	}
-	isInsteadOfSet := func(p records.Point) bool {
-		return p.Set.IsZero() && p.DiscardedFor.IsZero() && p.Time.After(newest.Time) && !p.Time.After(at)
-	}
-	haveAllMovedOn := true
-	for other := range newest.Points {
-		haveAllMovedOn = haveAllMovedOn && slices.ContainsFunc(all[other], isInsteadOfSet)
-	}
-	_, isInNewest := newest.Points[member]
-	return volume.Filter(all[member], func(p records.Point) bool {
-		if p.Set.IsZero() || p.Time.After(at) {
-			return haveAllMovedOn || !isInNewest || !isInsteadOfSet(p)
+}
+
+// PartsIn returns the parts of sets among a volume's finished points.
+func PartsIn(points []records.Point) []Part {
+	var parts []Part
+	for _, p := range points {
+		if p.IsFinished() && !p.Set.IsZero() {
+			parts = append(parts, PartIn(p))
 		}
-		return slices.ContainsFunc(sets, func(s Set) bool { return s.ID.Equal(p.Set) })
-	})
+	}
+	return parts
 }

@@ -160,8 +160,14 @@ func TestScheduleTakesOverFromAKilledAgentAndIsNeverTakenForASet(t *testing.T) {
 func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
 	for name, begin := range map[string]func(*drtest.Group){
 		"an admin takes a snapshot": func(g *drtest.Group) { g.MirrorAll("b") },
-		"rbd-mirror restarts":       func(g *drtest.Group) { g.RestartMirrorPod() },
+		"rbd-mirror restarts before the agent has seen the set": func(g *drtest.Group) {
+			g.MustTakeSet()
+			g.AwaitCopies(g.Names...)
+			g.RestartMirrorPod()
+		},
 		"rbd-mirror gives up on a copy for a while": func(g *drtest.Group) {
+			g.MustTakeSet()
+			g.AwaitCopies(g.Names...)
 			g.Model.Edit(func() {
 				g.Model.West.IsMirrorStopped = true
 				g.Model.West.Images[drtest.ImageOf("b")].Report = rbd.Report{State: "up+error"}
@@ -170,7 +176,6 @@ func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
 			require.NoError(t, g.West.StartMirror(t.Context()))
 			time.Sleep(time.Second)
 		},
-		"a volume joins": func(g *drtest.Group) { join(g, "c") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -186,7 +191,7 @@ func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
 				require.Contains(t, strings.Join(shown.Warnings, ""), "waiting for a complete set")
 				require.Equal(t, []volume.DoubtKind{volume.NoSetDoubt}, shown.Disaster.Doubts)
 
-				g.Pass(90*time.Second, nil)
+				g.Pass(150*time.Second, nil)
 				require.NotZero(t, newestSet(g))
 			})
 		})
@@ -228,20 +233,15 @@ func TestGroupWithoutSetsIsAProblemForTheCommandAndBothAgents(t *testing.T) {
 		fault func(*drtest.Group)
 		want  string
 	}{
-		"a volume lacks the lock": {func(g *drtest.Group) {
-			g.Model.Edit(func() { g.Model.East.Images[drtest.ImageOf("b")].Features = nil })
-		}, "the image of PVC b lacks the feature exclusive-lock: run volume protect"},
+		"the volume lacks the lock": {func(g *drtest.Group) {
+			g.Model.Edit(func() { g.Model.East.Images[drtest.ImageOf("a")].Features = nil })
+		}, "the image of PVC a lacks the feature exclusive-lock: run volume protect"},
 		"the library is too old": {func(g *drtest.Group) {
 			g.Model.Edit(func() { g.Model.East.HasOldLibrary = true })
 		}, "to 19.2.4, 20.2.1 or later. " + group.OptOut},
 		"the annotation has a typo": {
 			func(g *drtest.Group) { g.West.AskForGroup("yes") }, `is "yes". Set it to true or false`,
 		},
-		"an image is gone": {func(g *drtest.Group) {
-			g.East.RBD("rm pool/%s", drtest.ImageOf("b"))
-			g.Pass(20*time.Minute, nil)
-			requireOrdinarySchedule(g.World, "a", "5m")
-		}, "PVC b has no copy that follows its original"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

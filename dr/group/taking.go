@@ -7,9 +7,10 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// This file decides when the primary cluster takes a set, and what its label may say about the set before.
+// This file decides when the primary cluster takes a set, and what its label says.
 
 const (
 	// maxOffset limits how far a group's sets are from the times at which Ceph would take its snapshots.
@@ -29,12 +30,15 @@ func PeriodOf(namespace string, every rbd.Interval, at time.Time) time.Time {
 	return time.Unix((at.Unix()-offset)/period*period+offset, 0)
 }
 
-// Member is a primary volume before a set.
+// Member is a primary volume that is about to take part in a set.
 type Member struct {
+	volume.Location
+
 	Image rbd.Image
 	Last  records.LastSet
-	// IsNew is true while the standby has no complete copy.
-	IsNew bool
+	// IsTakenOver is true if the other cluster's image has left this one behind, so that no set arrives there. It stays
+	// a member, so that the rest of a partial failover doesn't get a later set than it has.
+	IsTakenOver bool
 }
 
 // IsAtSet returns whether no other mirror snapshot has followed the member's last set.
@@ -56,20 +60,62 @@ func (m Member) HoldsUp(every rbd.Interval, due, now time.Time) bool {
 	if m.IsAtSet() {
 		limit = FallbackAfter(every, m.Last.Set)
 	}
-	return m.Image.IsAwaited && !m.IsNew && now.Before(limit.Add(-fallbackLead))
+	return m.Image.IsAwaited && !m.IsTakenOver && now.Before(limit.Add(-fallbackLead))
 }
 
-// Label returns the label for the member's next snapshot. It names the last set only if the snapshot that the copy
+// hasReceivedSet returns whether the standby has received the last set, and nothing since.
+func (m Member) hasReceivedSet() bool {
+	return m.Image.Newest().ID == m.Last.Snapshot && !m.Image.IsAwaited && !m.Image.IsUnlinked
+}
+
+// Plan is what a set records about itself.
+type Plan struct {
+	// Labels and IsMember have an element for each volume that takes part.
+	Labels   []rbd.SetLabel
+	IsMember []bool
+}
+
+// PlanSet decides on the members of the next set, and on its place in the order.
+//
+// A volume that is joining gets its part too, but only counts as a member once it has received a set. However long that
+// takes, the sets of the others are whole in the meantime.
+func PlanSet(namespace string, all []Member) Plan {
+	var newest, earliest time.Time
+	for _, m := range all {
+		// A killed attempt leaves snapshots but no record, and its ID must not be used again.
+		unrecorded := max(m.Image.Newest().ID, m.Last.Snapshot) - m.Last.Snapshot
+		free := m.Last.SetID().Add(time.Duration(unrecorded+1) * time.Millisecond)
+		earliest = slices.MaxFunc([]time.Time{earliest, free}, time.Time.Compare)
+		newest = slices.MaxFunc([]time.Time{newest, m.Last.SetID()}, time.Time.Compare)
+	}
+	hasJoined := func(m Member) bool { return m.Last.SetID().Equal(newest) && (m.Last.IsMember || m.hasReceivedSet()) }
+	isFirstSet := !slices.ContainsFunc(all, hasJoined)
+
+	var plan Plan
+	var members []volume.Location
+	for _, m := range all {
+		isMember := isFirstSet || hasJoined(m)
+		if plan.IsMember = append(plan.IsMember, isMember); isMember {
+			members = append(members, m.Location)
+		}
+	}
+	roster := NewRoster(members)
+	for _, m := range all {
+		plan.Labels = append(plan.Labels, m.label(namespace, earliest.UTC(), roster))
+	}
+	return plan
+}
+
+// label returns the label for the member's next snapshot. It names the last set only if the snapshot that the copy
 // creates for the transfer is going to hold exactly that set.
-func (m Member) Label(namespace string) rbd.SetLabel {
+func (m Member) label(namespace string, earliest time.Time, members Roster) rbd.SetLabel {
 	newest := m.Image.Newest()
 	label := rbd.SetLabel{
-		Namespace: namespace, GlobalID: m.Image.Mirroring.GlobalID, Previous: newest.ID,
-		UserSnapshots: len(m.Image.UserSnapshots),
+		Set: earliest, Namespace: namespace, Members: string(members), GlobalID: m.Image.Mirroring.GlobalID,
+		Previous: newest.ID, UserSnapshots: len(m.Image.UserSnapshots),
 	}
-	hasArrived := newest.ID == m.Last.Snapshot && !m.Image.IsAwaited && !m.Image.IsUnlinked
-	if hasArrived && !m.hasNewUserSnapshot() && m.Image.Size >= newest.Size {
-		label.PreviousSet = m.Last.Set
+	if m.hasReceivedSet() && !m.hasNewUserSnapshot() && m.Image.Size >= newest.Size {
+		label.PreviousSet, label.PreviousTime = m.Last.SetID(), m.Last.Set
 	}
 	return label
 }

@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
@@ -58,25 +59,28 @@ func countMembers(o *Observation) {
 	}
 }
 
-// CheckCanTakeSet refuses the primary volumes of a group if no set of them can be taken until somebody acts. Their
-// images have been read, and are in one Ceph cluster.
+// CheckCanBeInSet refuses a primary volume that can't be in a set until somebody acts. Its image has been read.
+func CheckCanBeInSet(ctx context.Context, s *volume.Side) error {
+	stored, err := Omap(ctx, s, records.Remaps.Object)
+	switch {
+	case err != nil:
+		return err
+	case !s.Image.HasLock():
+		return obstacle.Refuse("the image of PVC %s lacks the feature %s: run volume protect", s.Claim.Name,
+			rbd.LockFeature)
+	case records.Remaps.Lookup(stored, s.ImageName).For(s.Image).AwaitsRestart():
+		// An old mapping can ignore the lock with which a set makes writes wait.
+		return obstacle.Refuse("PVC %s was mapped before it got the settings that mirroring needs. Restart its "+
+			"application as its status says", s.Claim.Name)
+	}
+	return nil
+}
+
+// CheckCanTakeSet refuses the volumes that CheckCanBeInSet has accepted if no set of them can be taken until somebody
+// acts. They are in one Ceph cluster.
 func CheckCanTakeSet(ctx context.Context, members []*volume.Side, annotations group.Annotations) error {
 	if err := annotations.CheckSize(len(members)); err != nil {
 		return err
-	}
-	for _, s := range members {
-		stored, err := Omap(ctx, s, records.Remaps.Object)
-		switch {
-		case err != nil:
-			return err
-		case !s.Image.HasLock():
-			return obstacle.Refuse("the image of PVC %s lacks the feature %s: run volume protect", s.Claim.Name,
-				rbd.LockFeature)
-		case records.Remaps.Lookup(stored, s.ImageName).For(s.Image).AwaitsRestart():
-			// An old mapping can ignore the lock with which a set makes writes wait.
-			return obstacle.Refuse("PVC %s was mapped before it got the settings that mirroring needs. Restart its "+
-				"application as its status says", s.Claim.Name)
-		}
 	}
 	first := members[0]
 	canTake, err := Once(first, "sets", func() (bool, error) { return rbd.CanTakeSets(ctx, first.Pool().Call) })
@@ -93,36 +97,42 @@ func LastSet(ctx context.Context, s *volume.Side) (records.LastSet, error) {
 	return records.LastSets.Lookup(stored, s.ImageName), err
 }
 
-// Restarts is like ReadRestarts, but only reads each pool once.
-func Restarts(ctx context.Context, s *volume.Side) (group.Restarts, error) {
-	restarts, err := Once(s, "restarts for "+s.PoolName,
-		func() (group.Restarts, error) { return ReadRestarts(ctx, s) })
+// Evidence is like ReadEvidence, but only reads each pool once.
+func Evidence(ctx context.Context, s *volume.Side) (group.Evidence, error) {
+	evidence, err := Once(s, "restarts for "+s.PoolName,
+		func() (group.Evidence, error) { return ReadEvidence(ctx, s) })
 	stored, recordsErr := Omap(ctx, s, records.Images.Object)
-	restarts.Failed = records.Images.Lookup(stored, s.ImageName).Group.Failed
-	return restarts, cmp.Or(err, recordsErr)
+	record := records.Images.Lookup(stored, s.ImageName).Group
+	evidence.Failed, evidence.Seen = record.Failed, record.Seen
+	return evidence, cmp.Or(err, recordsErr)
 }
 
-// ReadRestarts returns what the cluster of a copy knows about the starts of its rbd-mirror.
-func ReadRestarts(ctx context.Context, s *volume.Side) (group.Restarts, error) {
+// ReadEvidence returns what the cluster of a copy knows about the sets in it, apart from the original.
+func ReadEvidence(ctx context.Context, s *volume.Side) (group.Evidence, error) {
 	last, err := s.RbdMirror().LastRestart(ctx)
 	// The agent remembers a pod that is gone.
 	heartbeat, _, heartbeatErr := records.Heartbeats.Get(ctx, s, "")
 	fenced, _, fencedErr := records.FencedRuns.Get(ctx, s, "")
 	record, _, recordErr := records.Images.Get(ctx, s, s.ImageName)
-	return group.Restarts{Last: latest(last, heartbeat.MirrorRestarted), Fenced: fenced, Failed: record.Group.Failed},
-		cmp.Or(err, heartbeatErr, fencedErr, recordErr)
+	return group.Evidence{
+		Restarted: latest(last, heartbeat.MirrorRestarted), Fenced: fenced, Failed: record.Group.Failed,
+		Seen: record.Group.Seen,
+	}, cmp.Or(err, heartbeatErr, fencedErr, recordErr)
 }
 
-// Parts returns the parts of sets that a copy of the side's volume holds.
-func Parts(ctx context.Context, s *volume.Side, copied rbd.Image) ([]group.Part, error) {
-	if copied.SetLabel == "" {
+// Parts returns the parts of sets that the side's copy holds. original can be zero.
+func Parts(ctx context.Context, s *volume.Side, original rbd.Image) ([]group.Part, error) {
+	if s.Image.SetLabel == "" {
 		return nil, nil
 	}
-	restarts, err := Restarts(ctx, s)
+	evidence, err := Evidence(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	return group.PartsOf(copied, s.Claim.Namespace, restarts), nil
+	if evidence.Original = original; s.Image.Report.IsError() {
+		evidence.Failed = time.Now()
+	}
+	return group.PartsOf(s.Image, s.Claim.Namespace, evidence), nil
 }
 
 // HasSets returns whether the side's pool may have copies with sets, which takes a volume agent.

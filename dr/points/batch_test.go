@@ -17,7 +17,7 @@ func TestMostOverdueNamespaceComesFirst(t *testing.T) {
 	var namespaces [][]*subject
 	for _, hoursAgo := range []int{1, 5, 0, 3} {
 		s := standbyWith(Policy{Mode: Default, Tiers: defaultTiers})
-		s.memory, s.Members = &memory{}, make([]volume.Location, 1)
+		s.memory, s.IsInGroup = &memory{}, true
 		s.points = List{pointOf(friday.Add(-time.Duration(hoursAgo) * time.Hour))}
 		s.Parts = []group.Part{{Set: friday, Time: friday, Snapshot: 7}}
 		s.Pair = volume.Pair{From: &volume.Side{}, To: &volume.Side{}}

@@ -111,8 +111,9 @@ type choice struct {
 	*subject
 	candidate
 
-	// set is zero unless the point is a part of a set.
-	set time.Time
+	// set is zero unless the point is a part of a set, and setSize is the number of its parts.
+	set     time.Time
+	setSize int
 }
 
 // chooseTogether returns the ordinary points that the volumes of one namespace get in this round. It returns none for a
@@ -166,7 +167,7 @@ func chooseAll(namespaces [][]*subject, now time.Time) [][]choice {
 		parts := chooseSet(membersOf(subjects), now)
 		if len(parts) > 0 {
 			batches = append(batches, parts)
-			subjects = volume.Filter(subjects, func(s *subject) bool { return s.Members == nil })
+			subjects = volume.Filter(subjects, func(s *subject) bool { return !s.IsInGroup })
 		}
 		batches = slices.AppendSeq(batches, slices.Chunk(chooseTogether(subjects, now), 1))
 	}

@@ -51,9 +51,8 @@ func (p Policy) retained(regular List) (images sets.Set[string], isComplete bool
 	return images, isComplete
 }
 
-// replaced returns the images of one volume's points that newer ones have replaced. newestSet is the ID of the newest
-// set that all members of its group have as points, or zero.
-func (p Policy) replaced(existing List, newestSet time.Time) sets.Set[string] {
+// replaced returns the images of one volume's points that newer ones have replaced.
+func (p Policy) replaced(existing List) sets.Set[string] {
 	existing = volume.Filter(existing, func(point records.Point) bool { return !p.spares(point) })
 	regular := List(volume.Filter(existing, isRegular))
 	wanted, isComplete := p.retained(regular)
@@ -66,10 +65,8 @@ func (p Policy) replaced(existing List, newestSet time.Time) sets.Set[string] {
 	var oldestKept time.Time
 	for _, point := range regular {
 		isIrreplaceable := guaranteed.Has(point.Image) && newest.Sub(point.Time) <= p.span()
-		// After a volume has joined, the others have two sets in one period, of which only the second is complete.
-		isNewestSet := !newestSet.IsZero() && point.Set.Equal(newestSet) && !oldestKept.IsZero()
 		switch {
-		case !wanted.Has(point.Image) && !isIrreplaceable && !isNewestSet:
+		case !wanted.Has(point.Image) && !isIrreplaceable:
 			replaced.Insert(point.Image)
 		case oldestKept.IsZero():
 			oldestKept = point.Time
@@ -88,12 +85,33 @@ func (s *subject) yieldsToProduction(p records.Point) bool {
 	return s.IsPrimary && s.policy.Mode == Default && p.RequestedBy == records.ByDefault
 }
 
-// expired returns the points of a volume that should be deleted. Nothing replaces a point while the original is gone or
-// out of reach, or in a split-brain.
+// expiredIn returns the points of a namespace that should be deleted. Sets expire as a whole, so one that a volume
+// still needs stays for all of them. That matters after a volume has joined, whose first set of the day isn't the
+// first of the others.
+func expiredIn(subjects []*subject, now time.Time) []target {
+	var expired []target
+	needed := sets.New[int64]()
+	for _, s := range subjects {
+		own := s.expired(now)
+		for _, p := range s.points {
+			if slices.ContainsFunc(own, func(e records.Point) bool { return e.Image == p.Image }) {
+				expired = append(expired, target{s, p})
+			} else if s.IsFollowing && isRegular(p) && !p.Set.IsZero() {
+				needed.Insert(p.Set.UnixNano())
+			}
+		}
+	}
+	return volume.Filter(expired, func(t target) bool {
+		return !t.IsFollowing || !isRegular(t.point) || !needed.Has(t.point.Set.UnixNano())
+	})
+}
+
+// expired returns the points of a volume that it no longer needs. Nothing replaces a point while the original is gone
+// or out of reach, or in a split-brain.
 func (s *subject) expired(now time.Time) List {
 	var replaced sets.Set[string]
 	if s.IsFollowing && s.policy.TakesPoints() {
-		replaced = s.policy.replaced(s.points, s.keptSet.ID)
+		replaced = s.policy.replaced(s.points)
 	}
 	return volume.Filter(s.points, func(p records.Point) bool {
 		switch {

@@ -2,6 +2,7 @@ package points
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -53,10 +54,30 @@ func ForgetRestore(ctx context.Context, r *run.Runner, s *volume.Side) error {
 		func() error { return records.Restores.Delete(ctx, s, s.ImageName) })
 }
 
-// SupersedeSets marks the parts of sets among a volume's points, so that only --as-of chooses them from now on.
-func SupersedeSets(ctx context.Context, r *run.Runner, s *volume.Side, kept List) error {
+// SupersedeSets marks the parts of sets among the points of volumes that are about to be promoted, so that only --as-of
+// chooses them from now on. It reads and writes each pool once.
+func SupersedeSets(ctx context.Context, r *run.Runner, sides ...*volume.Side) error {
+	byPool := groupBy(sides, func(s *volume.Side) [2]string { return [2]string{s.RookNamespace, s.PoolName} })
+	for _, inPool := range byPool {
+		var images []string
+		for _, s := range inPool {
+			images = append(images, s.ImageName)
+		}
+		stored, err := ReadVolumes(ctx, inPool[0], images...)
+		if err != nil {
+			return err
+		}
+		if err := Supersede(ctx, r, inPool[0], slices.Concat(slices.Collect(maps.Values(stored.Points))...)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Supersede is like SupersedeSets, for points in the side's pool that have been read with the lock.
+func Supersede(ctx context.Context, r *run.Runner, s *volume.Side, kept List) error {
 	changed := records.Omap{}
-	for _, p := range kept {
+	for _, p := range kept.Finished() {
 		if !p.Set.IsZero() && !p.IsSuperseded {
 			p.IsSuperseded = true
 			records.Points.Set(changed, p.Image, p)
@@ -65,7 +86,7 @@ func SupersedeSets(ctx context.Context, r *run.Runner, s *volume.Side, kept List
 	if len(changed) == 0 {
 		return nil
 	}
-	return r.Change(ctx, s, "mark its sets as ones from before the restore",
+	return r.Change(ctx, s, "mark the sets from before this promotion",
 		func() error { return records.UpdateOmap(ctx, s, records.Points.Object, nil, changed) })
 }
 

@@ -37,11 +37,11 @@ type Volume struct {
 	PeerImages map[string]rbd.Image
 	// Interval is the time between two mirror snapshots.
 	Interval time.Duration
-	// Members are the volumes of its consistency group, including itself. It is nil outside of a group.
-	Members []volume.Location
+	// IsInGroup is true if it belongs to a consistency group.
+	IsInGroup bool
 	// Parts are the parts of sets that its copy holds.
 	Parts []group.Part
-	// NewestSet is the time of the newest set that the copies of all members hold, or zero.
+	// NewestSet is the time of the newest whole set in the copies, or zero if its own has no part of that.
 	NewestSet time.Time
 	// IsMirroredBack is true if the volume is primary, and the other cluster has a complete copy that follows it.
 	IsMirroredBack bool
@@ -106,7 +106,7 @@ type subject struct {
 	memory *memory
 	// exhaustedPool is as in State.
 	exhaustedPool string
-	// keptSet is the newest set that all members of its group have as points, or zero.
+	// keptSet is the newest whole set that its group has as points, or zero if it has no part of that.
 	keptSet group.Set
 }
 
@@ -133,9 +133,12 @@ func (k *Keeper) Round(
 		noteKeptSet(membersOf(inNamespace))
 	}
 	followCopies(ctx, subjects, now)
+	for _, inNamespace := range namespaces {
+		noteLastSet(membersOf(inNamespace))
+	}
 	err = errors.Join(
 		k.takeAll(ctx, namespaces, newLedger(subjects), now),
-		k.expire(ctx, subjects, now),
+		k.expire(ctx, namespaces, now),
 		k.markAll(ctx, subjects),
 		k.keepReserves(ctx, subjects, now))
 	for _, inNamespace := range namespaces {
@@ -239,7 +242,6 @@ func followCopies(ctx context.Context, subjects []*subject, now time.Time) {
 		} else {
 			s.memory.baseline, withoutBaseline = baseline{}, append(withoutBaseline, s)
 		}
-		s.memory.lastSet = later(s.memory.lastSet, s.newestSet())
 		if _, isDue := s.dueCandidate(); isDue && s.memory.ready.IsZero() && !now.Before(s.memory.retry) {
 			s.memory.ready = now
 		}
@@ -265,12 +267,10 @@ func (s *subject) updateBaseline(ctx context.Context) {
 }
 
 // expire deletes the expired points.
-func (k *Keeper) expire(ctx context.Context, subjects []*subject, now time.Time) error {
+func (k *Keeper) expire(ctx context.Context, namespaces [][]*subject, now time.Time) error {
 	var expired []target
-	for _, s := range subjects {
-		for _, p := range s.expired(now) {
-			expired = append(expired, target{s, p})
-		}
+	for _, subjects := range namespaces {
+		expired = append(expired, expiredIn(subjects, now)...)
 	}
 	_, err := k.deleteAll(ctx, expired)
 	return err

@@ -51,7 +51,7 @@ func idleRound(tb testing.TB, count int) func() {
 		peerImages[v.To.ImageName] = v.From.Image
 		volumes = append(volumes, points.Volume{
 			Pair: v.Pair, IsStandby: true, IsFollowing: true, PeerImages: peerImages,
-			Members: []volume.Location{v.To.Location},
+			IsInGroup: true,
 		})
 		for hoursAgo := range pointsOfEach {
 			at := now.Truncate(time.Hour).Add(-time.Duration(hoursAgo) * time.Hour)

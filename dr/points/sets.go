@@ -14,42 +14,39 @@ import (
 // member gets its part of one set as a temporary point. Those become regular once all members have theirs, so a set of
 // which only some parts could be cloned never counts.
 
-// membersOf returns the members of the group among the volumes of one namespace.
+// membersOf returns the volumes of one namespace that are in its group.
 func membersOf(subjects []*subject) []*subject {
-	return volume.Filter(subjects, func(s *subject) bool { return s.Members != nil })
+	return volume.Filter(subjects, func(s *subject) bool { return s.IsInGroup })
 }
 
-// chooseSet returns the missing parts of the newest set that can be cloned for all members, if any of them needs a
-// point.
+// chooseSet returns the missing parts of the newest whole set that can be cloned, if one of its volumes needs a point.
+// A volume that can't get points at all doesn't count.
 func chooseSet(members []*subject, now time.Time) []choice {
-	isBlocked := func(s *subject) bool { return !s.canTake() || now.Before(s.memory.retry) || s.hasGivenUpOnSet() }
-	if len(members) == 0 || len(members) < len(members[0].Members) || slices.ContainsFunc(members, isBlocked) {
-		return nil
-	}
-	available := make([][]time.Time, len(members))
-	for i, s := range members {
-		for _, part := range volume.Filter(s.Parts, s.canClone) {
-			available[i] = append(available[i], part.Set)
+	able := volume.Filter(members, func(s *subject) bool { return s.canTake() && !IsUnable(s.memory.err) })
+	held := group.Holdings{}
+	for _, s := range able {
+		parts := slices.Clone(s.Parts)
+		for i := range parts {
+			parts[i].IsUnusable = !s.canClone(parts[i])
 		}
+		held[s.To.Location] = parts
 	}
-	set := group.NewestCommon(available)
-	if set.IsZero() {
+	set := held.NewestWhole()
+	holders := volume.Filter(able, func(s *subject) bool { return set.Has(s.To.Location) })
+	isBlocked := func(s *subject) bool { return now.Before(s.memory.retry) || s.hasGivenUpOnSet() }
+	needsPoint := func(s *subject) bool { return s.policy.needsPoint(s.points.lastRegular(), set.Time) }
+	if slices.ContainsFunc(holders, isBlocked) || !slices.ContainsFunc(holders, needsPoint) {
 		return nil
 	}
 	var missing []choice
-	isNeeded := false
-	for _, s := range members {
-		isPart := func(part group.Part) bool { return part.Set.Equal(set) && s.canClone(part) }
-		part := s.Parts[slices.IndexFunc(s.Parts, isPart)]
-		// A member that Ceph can't clone always needs a point, and the others would clone their parts in vain.
-		isNeeded = isNeeded || !IsUnable(s.memory.err) && s.policy.needsPoint(s.points.lastRegular(), part.Time)
-		isTaken := func(p records.Point) bool { return p.IsFinished() && p.Set.Equal(set) }
+	for _, s := range holders {
+		isTaken := func(p records.Point) bool { return p.IsFinished() && p.Set.Equal(set.ID) }
 		if !slices.ContainsFunc(s.points, isTaken) {
-			missing = append(missing, choice{subject: s, snapshot: part.Snapshot, time: part.Time, set: set})
+			missing = append(missing, choice{
+				subject: s, snapshot: set.Parts[s.To.Location].Snapshot, time: set.Time,
+				set: set.ID, setSize: len(holders),
+			})
 		}
-	}
-	if !isNeeded {
-		return nil
 	}
 	return missing
 }
@@ -69,7 +66,7 @@ func (s *subject) setPatience() time.Duration { return min(s.policy.apart(), gro
 // arrive but can never be cloned only delay a point.
 func (s *subject) awaitsSet(data, now time.Time) bool {
 	isRecent := data.Sub(s.memory.lastSet) < s.setPatience()
-	return s.Members != nil && isRecent && now.Sub(s.memory.ready) < s.setPatience()
+	return s.IsInGroup && isRecent && now.Sub(s.memory.ready) < s.setPatience()
 }
 
 // hasGivenUpOnSet returns whether a member has already tried a set after its patience had run out. It then takes an
@@ -81,19 +78,26 @@ func (s *subject) hasGivenUpOnSet() bool {
 
 // noteKeptSet gives the members of a group their keptSet.
 func noteKeptSet(members []*subject) {
-	if len(members) == 0 {
-		return
-	}
-	kept := group.Points{}
-	for _, location := range members[0].Members {
-		kept[location] = nil
-	}
+	kept := group.Holdings{}
 	for _, s := range members {
-		kept[s.To.Location] = s.points.Finished()
+		kept[s.To.Location] = group.PartsIn(s.points)
 	}
-	newest := kept.NewestComplete()
+	newest := kept.NewestWhole()
 	for _, s := range members {
-		s.keptSet = newest
+		if s.keptSet = (group.Set{}); newest.Has(s.To.Location) {
+			s.keptSet = newest
+		}
+	}
+}
+
+// noteLastSet tells the members of a group that sets are arriving. One that is joining should wait for its first.
+func noteLastSet(members []*subject) {
+	var newest time.Time
+	for _, s := range members {
+		newest = later(newest, s.newestSet())
+	}
+	for _, s := range volume.Filter(members, (*subject).canTake) {
+		s.memory.lastSet = later(s.memory.lastSet, newest)
 	}
 }
 
@@ -103,7 +107,8 @@ func (s *subject) hasLostKeptSet() bool {
 	return s.keptSet.Exists() && !slices.ContainsFunc(s.points, isPart)
 }
 
-// newestSet returns the time of the newest set that the copies or the points of all members have, or zero.
+// newestSet returns the time of the newest set that is whole and has the volume, in the copies or as
+// points, or zero.
 func (s *subject) newestSet() time.Time { return later(s.NewestSet, s.keptSet.Time) }
 
 func later(a, b time.Time) time.Time {
@@ -113,20 +118,23 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// partsToKeep returns the temporary parts of the newest complete set as regular points. It leaves out a set of format
-// 2, which wasn't taken because the policy needed it.
+// partsToKeep returns the temporary parts of the newest whole set as regular points. It leaves out a set of format 2,
+// which wasn't taken because the policy needed it.
 func partsToKeep(members []*subject) []target {
 	var parts []target
-	for _, s := range members {
-		if p := s.keptSet.Points[s.To.Location]; p.IsTemporary && p.RequestedBy != "" && s.canTake() {
-			p.IsTemporary = false
-			parts = append(parts, target{s, p})
+	for _, s := range volume.Filter(members, (*subject).canTake) {
+		for _, p := range s.points.Finished() {
+			if p.IsTemporary && p.RequestedBy != "" && p.Set.Equal(s.keptSet.ID) {
+				p.IsTemporary = false
+				parts = append(parts, target{s, p})
+			}
 		}
 	}
 	return parts
 }
 
-// supersededParts returns the parts of sets that have to be marked, because their volume has failed over.
+// supersededParts returns the parts of sets that have to be marked, because something other than our commands has
+// promoted their volume.
 func (s *subject) supersededParts() []target {
 	var parts []target
 	for _, p := range s.points {
@@ -145,7 +153,7 @@ func (s *subject) isTemporaryOver(p records.Point) bool {
 	switch {
 	case s.IsMirroredBack:
 		return true
-	case s.Members == nil:
+	case !s.IsInGroup:
 		return mayDelete
 	case p.RequestedBy == "":
 		// A set of format 2 is all that a failover has until the copies hold a newer one.

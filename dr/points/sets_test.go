@@ -82,12 +82,15 @@ func (g *groupInWest) round() {
 		require.NoError(g.T, observe.ReadImage(g.T.Context(), v.To))
 		described := points.Volume{
 			Pair: v.Pair, IsStandby: true, IsFollowing: true, IsVerified: true, Interval: setInterval,
-			Members: locations, NewestSet: g.newest,
+			IsInGroup: true, NewestSet: g.newest,
 			Parts: []group.Part{{Set: g.newest, Time: g.newest, Snapshot: rbd.Head, IsNewest: true}},
 		}
 		if !g.previous.IsZero() {
 			described.Parts = slices.Insert(described.Parts, 0,
 				group.Part{Set: g.previous, Time: g.previous, Snapshot: v.To.Image.Newest().ID})
+		}
+		for i := range described.Parts {
+			described.Parts[i].Members = group.NewRoster(locations)
 		}
 		g.edit(name, &described)
 		volumes = append(volumes, described)
@@ -128,7 +131,9 @@ func withoutSets(_ string, v *points.Volume) { v.Parts, v.NewestSet = nil, time.
 
 func onlyHeads(_ string, v *points.Volume) { v.Parts = v.Parts[1:] }
 
-func endGroup(_ string, v *points.Volume) { v.Parts, v.NewestSet, v.Members = nil, time.Time{}, nil }
+func endGroup(_ string, v *points.Volume) {
+	v.Parts, v.NewestSet, v.IsInGroup = nil, time.Time{}, false
+}
 
 func TestGroupOnlyClonesTheSetsThatThePolicyNeeds(t *testing.T) {
 	for policy, want := range map[string][]string{

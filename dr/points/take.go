@@ -125,7 +125,7 @@ func (c choice) describe(ctx context.Context, now time.Time) (records.Point, err
 		RequestedBy: c.policy.requester(), IsTemporary: !c.set.IsZero(),
 		Image: ImageName(c.To.ImageName, now), Time: c.time,
 		IsDamaged:    c.Verification.CheckNotDamaged() != nil,
-		IsUnverified: !c.IsVerified, Set: c.set, IsWithoutSet: c.Members != nil && c.set.IsZero(),
+		IsUnverified: !c.IsVerified, Set: c.set, SetSize: c.setSize, IsWithoutSet: c.IsInGroup && c.set.IsZero(),
 	}
 	for _, v := range found.Daemons {
 		if v.Major > rbd.LastLaggingRelease {

@@ -187,7 +187,7 @@ func TestUpgradeChangesNoImageUntilSomebodyRunsProtect(t *testing.T) {
 	})
 }
 
-func TestVolumeWithAnOldMappingKeepsItsGroupFromTakingSets(t *testing.T) {
+func TestVolumeWithAnOldMappingOnlyJoinsTheSetsAfterItsRestart(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		attachment := attach(w.WithVolumes("a", "b"), "b")
 		a := w.WithDefaults().StartAgents()
@@ -197,10 +197,12 @@ func TestVolumeWithAnOldMappingKeepsItsGroupFromTakingSets(t *testing.T) {
 				require.NoError(t, a.OfEast.TakeSets(t.Context(), time.Now()))
 				time.Sleep(10 * time.Second)
 			}
-			return slices.Contains(a.OfEast.VolumeWrites(), "east: take_set")
+			require.NotEmpty(t, w.West.Image("a").SetLabel)
+			return w.West.Image("b").SetLabel != ""
 		}
 		require.False(t, hasTakenSet())
-		require.Contains(t, drtest.Encode(a.OfEast.Status("a").Problems), "PVC b was mapped before")
+		require.Contains(t, drtest.Encode(a.OfEast.Status("b").Problems), "PVC b was mapped before")
+		require.Empty(t, a.OfEast.Status("a").Problems)
 		w.East.Remove(attachment)
 		require.True(t, hasTakenSet())
 	})

@@ -9,9 +9,13 @@ import (
 // SetLabel marks a mirror snapshot as a part of a set. The image has it in its metadata while the snapshot is taken,
 // so rbd-mirror gives it to the copy at the end of that transfer, and removes it at the end of the next one.
 type SetLabel struct {
-	// Set is the instant of the set by the clock of the primary cluster, and identifies it within the Namespace.
+	// Set is the ID of the set within the Namespace, and Time is its instant by the clock of the primary cluster. They
+	// are equal, except that the IDs keep growing if the clock doesn't. Format 3 has no Time and no Members.
 	Set       time.Time `json:"set"`
+	Time      time.Time `json:"time,omitzero"`
 	Namespace string    `json:"namespace"`
+	// Members is a group.Roster.
+	Members string `json:"members,omitempty"`
 	// GlobalID and MirrorUUID identify the image and the cluster that the label was written for.
 	GlobalID   string `json:"globalID"`
 	MirrorUUID string `json:"mirrorUUID"`
@@ -20,8 +24,9 @@ type SetLabel struct {
 	Until time.Time `json:"until"`
 	// Previous is the ID of the mirror snapshot before. PreviousSet is only set if that one was a part of a set, the
 	// peer has received it, and this transfer doesn't change the snapshot that the copy keeps of it.
-	Previous    uint64    `json:"previous"`
-	PreviousSet time.Time `json:"previousSet,omitzero"`
+	Previous     uint64    `json:"previous"`
+	PreviousSet  time.Time `json:"previousSet,omitzero"`
+	PreviousTime time.Time `json:"previousTime,omitzero"`
 	// UserSnapshots is their number. A copy with more of them has received one that came in the middle of the set.
 	UserSnapshots int `json:"userSnapshots"`
 }
@@ -39,8 +44,8 @@ func (i Image) Label() SetLabel {
 type SetMember struct {
 	Pool  string `json:"pool"`
 	Image string `json:"image"`
-	// Label lacks Set, MirrorUUID and Until, which TakeSet adds. It loses its PreviousSet if the image no longer has
-	// the snapshots that it describes, or this Size.
+	// Label lacks Time, MirrorUUID and Until, which TakeSet adds. Its Set is the least ID that the set may get, in UTC.
+	// It loses its PreviousSet if the image no longer has the snapshots that it describes, or this Size.
 	Label SetLabel `json:"label"`
 	Size  int64    `json:"size"`
 }
@@ -49,6 +54,8 @@ type SetMember struct {
 type TakenSet struct {
 	// Set is the second in which no image could be written. The snapshots have all earlier writes.
 	Set time.Time `json:"set"`
+	// ID is the Set of the labels.
+	ID time.Time `json:"id"`
 	// Snapshots has the ID of each member's mirror snapshot, in their order.
 	Snapshots []uint64 `json:"snapshots"`
 }

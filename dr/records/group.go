@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
@@ -8,12 +9,31 @@ import (
 
 // LastSet is the last set that a primary image has been a part of.
 type LastSet struct {
-	// Set is the ID of the set, and Snapshot that of the image's mirror snapshot in it.
+	// Set is the time of the set, and Snapshot is the ID of the image's mirror snapshot in it.
 	Set      time.Time `json:"set"`
 	Snapshot uint64    `json:"snapshot"`
+	// ID is zero in format 3. Use SetID.
+	ID time.Time `json:"id,omitzero"`
+	// IsMember is false while the image is joining the group.
+	IsMember bool `json:"member,omitempty"`
 	// Interval is the time between the sets that the volume agent takes. It is written before the agent replaces the
 	// image's schedule with a fallback, and is zero if only a command has taken sets.
 	Interval rbd.Interval `json:"minutes,omitempty"`
+	// Size is the number of images that have taken part.
+	Size int `json:"size,omitempty"`
+}
+
+// SetID returns the ID of the set.
+func (l LastSet) SetID() time.Time { return cmp.Or(l.ID, l.Set) }
+
+// SeenSets are the sets that the volume agent has found in a copy.
+type SeenSets struct {
+	// ImageID, Snapshot and IsComplete describe the copy and its newest snapshot at that time.
+	ImageID    string `json:"imageID"`
+	Snapshot   uint64 `json:"snapshot"`
+	IsComplete bool   `json:"complete,omitempty"`
+	// Sets has their IDs.
+	Sets []time.Time `json:"sets"`
 }
 
 // Group is what the volume agent of a cluster knows about the consistency group of a volume.
@@ -22,17 +42,18 @@ type Group struct {
 	// volume that is in a group.
 	Annotation string `json:"annotation,omitempty"`
 
-	// Where the volume is primary, Refusal says why no set can be taken until somebody acts. Skipped says why the last
-	// one wasn't taken there, or can't become complete in the standby cluster.
+	// Where the volume is primary, Refusal says why it can't be in a set until somebody acts. Skipped says why the last
+	// one wasn't taken there, or can't be recognized in the standby cluster.
 	Refusal string `json:"refusal,omitempty"`
 	Skipped string `json:"skipped,omitempty"`
 
-	// Where the volume is a copy, NewestSet is the time of the newest set that has all volumes of the group, or zero.
-	// Since is when the cluster began to wait for sets, or last lost its newest one.
+	// Where the volume is a copy, NewestSet is the time of the group's newest whole set, or zero if the volume has no
+	// part of that. Since is when the volume began to wait for sets, or last lost its newest one.
 	NewestSet time.Time `json:"newestSet,omitzero"`
 	Since     time.Time `json:"since,omitzero"`
 	// Failed is when rbd-mirror was last seen to report an error for the copy.
 	Failed time.Time `json:"failed,omitzero"`
+	Seen   SeenSets  `json:"seen,omitzero"`
 }
 
 // MirrorRun is the time for which one rbd-mirror daemon has been running.

@@ -24,7 +24,7 @@ type PointSummary struct {
 	UncheckedRelease int `json:"uncheckedRelease,omitempty"`
 	// DiscardedFor is only set for the state that a failover has discarded. It is the value of that command's --as-of.
 	DiscardedFor time.Time `json:"discardedFor,omitzero"`
-	// Set is the Time of the set that the point is a part of, or zero. IsWithoutSet is true if the volume was in a
+	// Set is the ID of the set that the point is a part of, or zero. IsWithoutSet is true if the volume was in a
 	// consistency group, but got an ordinary point because no set had arrived.
 	Set          time.Time `json:"set,omitzero"`
 	IsWithoutSet bool      `json:"withoutSet,omitempty"`
@@ -92,11 +92,13 @@ type Point struct {
 	Used int64 `json:"used,omitempty"`
 	// RequestedBy is empty in format 2, in which removing the annotation was the way to keep points from expiring.
 	RequestedBy Requester `json:"requestedBy,omitempty"`
+	// SetSize is the number of points that its set was kept with. It is zero in formats 2 and 3.
+	SetSize int `json:"setSize,omitempty"`
 	// IsTemporary is true for a part of a set until all members have theirs. In format 2, it is also true for the
 	// newest set of a group, which only stays until the next one has arrived.
 	IsTemporary bool `json:"temporary,omitempty"`
-	// IsSuperseded is true for a part of a set if the volume has been primary in this cluster since. The set then lacks
-	// writes that a failover has already carried over, so only --as-of chooses it.
+	// IsSuperseded is true for a part of a set if the volume has been promoted in this cluster since. The set then
+	// lacks writes that a failover has already carried over, so only --as-of chooses it.
 	IsSuperseded bool `json:"superseded,omitempty"`
 	// Kept is zero while the image is being created or deleted. Such a point is unfinished, and has no usable data.
 	Kept rbd.Kept `json:"kept,omitzero"`

@@ -60,10 +60,11 @@ func StartAsOf(
 
 // chooseStates gives each volume the choice that a forced failover with this wish would make. All volumes are in one
 // namespace, and the images of their standbys have been read.
-func chooseStates(ctx context.Context, volumes []*rehearsedVolume, wish state.Wish) error {
+func (r rehearser) chooseStates(ctx context.Context, volumes []*rehearsedVolume, wish state.Wish) error {
 	var listings []*state.Listing
 	for _, v := range volumes {
-		l := &state.Listing{Side: v.To}
+		// A failover would leave it out, so it mustn't take the others back to its last set.
+		l := &state.Listing{Side: v.To, IsApart: v.To.IsMarkedReleased() && !r.IsNamed(v.Volume)}
 		if v.From.Image.Exists() {
 			l.Peer = v.From
 		}
@@ -141,7 +142,7 @@ func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
 func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedVolume) error {
 	err := volume.ForEach(volumes, func(v *rehearsedVolume) error { return observe.ReadImage(ctx, v.To) })
 	if err == nil {
-		err = chooseStates(ctx, volumes, r.wish)
+		err = r.chooseStates(ctx, volumes, r.wish)
 	}
 	if err != nil {
 		return err

@@ -140,7 +140,7 @@ func (r rehearser) cloningSteps() []run.Step[*rehearsedVolume] {
 
 // chooseData finds out whether the volumes are a consistency group, and what a forced failover would give them.
 func (r rehearser) chooseData(ctx context.Context, volumes []*rehearsedVolume) error {
-	err := chooseStates(ctx, volumes, state.Wish{})
+	err := r.chooseStates(ctx, volumes, state.Wish{})
 	for _, v := range volumes {
 		// The rehearsal takes snapshots of its own.
 		v.point = records.Point{}

@@ -26,16 +26,25 @@ func (s *site) snapshotAll(ctx context.Context, volumes []*rehearsedVolume) erro
 		}
 		return err
 	}
-	sides := volume.Sources(volumes)
-	if !volumes[0].isInGroup || len(sides) == 1 || checkCanTakeSet(ctx, sides) != nil {
-		return volume.ForEach(volumes, func(v *rehearsedVolume) error {
-			err := change.SnapshotWhileInUse(ctx, s.Runner, v.Volume)
-			v.snapshots = append(v.snapshots, v.From.Image.Newest())
-			return refuseToWait(err)
-		})
-	}
-	if _, err := observe.CheckNodesReady(ctx, sides[0], sides[1:]...); err != nil {
+	inSet := volume.Filter(volumes,
+		func(v *rehearsedVolume) bool { return v.isInGroup && observe.CheckCanBeInSet(ctx, v.From) == nil })
+	if len(inSet) == 0 || len(volumes) == 1 || checkCanTakeSet(ctx, volume.Sources(inSet)) != nil {
+		inSet = nil
+	} else if err := s.takeSet(ctx, inSet); err != nil {
 		return refuseToWait(err)
+	}
+	others := volume.Filter(volumes, func(v *rehearsedVolume) bool { return !slices.Contains(inSet, v) })
+	return volume.ForEach(others, func(v *rehearsedVolume) error {
+		err := change.SnapshotWhileInUse(ctx, s.Runner, v.Volume)
+		v.snapshots = append(v.snapshots, v.From.Image.Newest())
+		return refuseToWait(err)
+	})
+}
+
+func (s *site) takeSet(ctx context.Context, volumes []*rehearsedVolume) error {
+	sides := volume.Sources(volumes)
+	if _, err := observe.CheckNodesReady(ctx, sides[0], sides[1:]...); err != nil {
+		return err
 	}
 	if err := volume.ForEach(sides, func(m *volume.Side) error { return observe.Refresh(ctx, m) }); err != nil {
 		return err
@@ -65,7 +74,7 @@ func checkCanTakeSet(ctx context.Context, sides []*volume.Side) error {
 // setIn returns the ID of the set that a snapshot of the copy holds, or zero. The caller has ruled out a restart of
 // rbd-mirror.
 func setIn(s *volume.Side, snapshot rbd.Snapshot) time.Time {
-	for _, part := range group.PartsOf(s.Image, s.Claim.Namespace, group.Restarts{}) {
+	for _, part := range group.PartsOf(s.Image, s.Claim.Namespace, group.Evidence{}) {
 		if part.Snapshot == snapshot.ID {
 			return part.Set
 		}

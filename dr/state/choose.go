@@ -1,7 +1,6 @@
 package state
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -26,6 +25,8 @@ type Choice struct {
 	// IsWritten is true if an earlier run of the same command has already written the point to the image. The image
 	// keeps its data then, because an application can have used it since.
 	IsWritten bool
+	// HasLaterWrites is true if it is known to have done so.
+	HasLaterWrites bool
 }
 
 // GoesBack returns whether the data of a recovery point still has to be written.
@@ -53,25 +54,21 @@ func (c Choice) Renew(l *Listing) Choice {
 // Choose is the one place that decides which data a volume gets. It returns a choice for each of the selected volumes,
 // in their order, and doesn't change its arguments.
 //
-//   - With a time, each volume gets its newest recovery point at or before that time.
-//   - Otherwise, the volumes of a consistency group get its newest set. If that won't do for any one member, they all
-//     get their newest states, with the same doubt.
+//   - With a time, the volumes get the newest set at or before it that they have in common, or else each gets its own
+//     newest recovery point.
+//   - Otherwise, the members of a consistency group get its newest whole set, and any other volume of the group gets
+//     its newest state with a doubt. If the set won't do for one of its members, they all get that doubt.
 //   - Any other volume gets its newest state.
 func Choose(n *Namespace, wish Wish) []Choice {
-	choices := make([]Choice, len(n.Selected))
-	for i, l := range n.Selected {
-		if wish.IsNewest() {
-			choices[i] = chooseNewest(l)
-		} else {
-			choices[i] = choosePoint(n, l, wish)
-		}
+	if !wish.IsNewest() {
+		return choosePoints(n, wish)
 	}
-	switch {
-	case !n.IsGroup:
-	case wish.IsNewest():
+	var choices []Choice
+	for _, l := range n.Selected {
+		choices = append(choices, chooseNewest(l))
+	}
+	if n.IsGroup {
 		preferSet(n, choices)
-	default:
-		doubtUnlessOneSet(n, choices)
 	}
 	return choices
 }
@@ -122,68 +119,5 @@ func (l *Listing) findPoint(image string, at rbd.DataTime) State {
 	return State{Source: Point, Time: at, Point: records.Point{Image: image, DataTime: at}}
 }
 
-// choosePoint keeps to the point that an earlier run of the same command has chosen.
-func choosePoint(n *Namespace, l *Listing, wish Wish) Choice {
-	if l.PointsErr != nil {
-		return Choice{Err: l.PointsErr}
-	}
-	if earlier := l.Restore; earlier.AsOf.Equal(wish.AsOf) {
-		s := l.findPoint(earlier.Point, earlier.Data)
-		// A copy can have received any data since, unless the command is one that ends with a copy.
-		isInForce := l.isUsable() && !wish.Returns || earlier.Returns && wish.Returns
-		if earlier.IsWritten && isInForce {
-			s.Doubts = nil
-			return Choice{State: s, Wish: wish, IsWritten: true}
-		}
-		if l.IsRestoreUnfinished() && s.Point.IsFinished() {
-			return Choice{State: s, Wish: wish}
-		}
-	}
-	eligible := l.Kept()
-	hasSets := slices.ContainsFunc(eligible, func(p records.Point) bool { return !p.Set.IsZero() })
-	if _, isMember := n.Kept[l.Location]; isMember && hasSets {
-		if n.SetErr != nil {
-			return Choice{Err: n.SetErr}
-		}
-		eligible = n.Kept.ForAsOf(l.Location, wish.AsOf)
-	}
-	point, err := eligible.AsOf(wish.AsOf, l.Cluster.Name)
-	if err != nil {
-		return Choice{Err: err}
-	}
-	choice := Choice{State: l.findPoint(point.Image, point.DataTime), Wish: wish}
-	if choice.IsWritten = l.hasGoneBackUnrecorded(point, wish); choice.IsWritten {
-		choice.Doubts = nil
-	}
-	return choice
-}
-
 // isUsable returns whether the volume is primary in this cluster, or only lacks the last steps for that.
 func (l *Listing) isUsable() bool { return l.Image.IsPrimary() || l.IsBeingUndeleted() }
-
-// hasGoneBackUnrecorded recognizes a finished command in the stored format 2, which has no records.Restore.
-func (l *Listing) hasGoneBackUnrecorded(point records.Point, wish Wish) bool {
-	if l.Restore.Exists() || !l.isUsable() || l.Image.IsHidden || !l.Newest.Time.Time.Equal(point.Time) {
-		return false
-	}
-	discarded := volume.Filter(l.Kept(), func(p records.Point) bool { return !p.DiscardedFor.IsZero() })
-	// A volume that got a new image hasn't discarded anything.
-	return len(discarded) == 0 ||
-		slices.ContainsFunc(discarded, func(p records.Point) bool { return p.DiscardedFor.Equal(wish.AsOf) })
-}
-
-// doubtUnlessOneSet doubts the points of a consistency group that aren't from one set.
-func doubtUnlessOneSet(n *Namespace, choices []Choice) {
-	for i, c := range choices {
-		isOfOtherSet := func(other Choice) bool { return other.Err == nil && !other.Set.Equal(c.Set) }
-		isInSet := !c.Set.IsZero() && !slices.ContainsFunc(choices, isOfOtherSet)
-		// A state that has been discarded is what the application had, and not a new combination.
-		if c.GoesBack() && !isInSet && c.Point.DiscardedFor.IsZero() && len(n.Kept) > 1 {
-			choices[i].addDoubt(volume.Doubt{
-				Kind: volume.NoSetDoubt, Remedy: "volume status -o json shows which points are from a set",
-				Text: fmt.Sprintf("the consistency group %s gets recovery points that aren't from one set, and may "+
-					"not fit together", n.Name),
-			})
-		}
-	}
-}

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -20,7 +19,7 @@ func minute(n int) time.Time { return time.Unix(int64(60*(n+1)), 0).UTC() }
 
 // randomGroup returns two to four members. Each lacks a few parts of sets, and may be deleted or already primary.
 func randomGroup(random *rand.Rand) *Namespace {
-	n := &Namespace{Name: "shop", IsGroup: true, Kept: group.Points{}}
+	n := &Namespace{Name: "shop", IsGroup: true}
 	for member := range 2 + random.IntN(3) {
 		name := fmt.Sprint("v", member)
 		s := volume.NewInventory(volume.Cluster{Name: "west"}).EmptySide()
@@ -44,7 +43,7 @@ func randomGroup(random *rand.Rand) *Namespace {
 				l.Points = append(l.Points, l.stateOf(p))
 			}
 		}
-		n.Selected, n.Kept[s.Location] = append(n.Selected, l), l.Kept()
+		n.Selected = append(n.Selected, l)
 	}
 	return n
 }

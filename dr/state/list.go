@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -28,8 +30,6 @@ type Namespace struct {
 	// Others are the remaining members of a consistency group. They count too, so that all commands decide alike,
 	// whichever members they select. They have no Owner, and those that can't be read have no Newest.
 	Others []*Listing
-	// Kept has the points of all members, or of those that would be members if the namespace were a group.
-	Kept group.Points
 	// IsGroup is true if the namespace is a consistency group.
 	IsGroup bool
 	// SetErr says why no recovery point can be used as a part of a set, whichever there are.
@@ -63,8 +63,9 @@ func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]
 		// The user is warned of the members that are left out anyway, so one that can't be read doesn't count.
 		if observe.ReadImage(ctx, l.Side) == nil && l.Image.Exists() {
 			l.rereadPV(ctx)
-			l.readRestarts(ctx, l.Image)
+			l.readEvidence(ctx, l.Image)
 			l.noteImage()
+			l.isManaged = obstacle.IsRefused(l.CheckUnmanaged(ctx))
 		}
 		return nil
 	})
@@ -93,43 +94,32 @@ func (n *Namespace) findMembers(ctx context.Context, other *volume.Inventory) {
 		there, _ := other.Namespace(ctx, n.Name)
 		annotations = append(annotations, there.Annotations[v1alpha1.ConsistencyGroupAnnotation])
 	}
-	n.Kept = group.Points{}
+	size := 0
 	selected := map[volume.Location]bool{}
 	for _, l := range n.Selected {
 		selected[l.Location] = true
 		if !l.HasPV() && l.Owner.Release == nil {
 			// The standbys can have been lost together with their namespace.
-			n.Kept[l.Location] = nil
+			size++
 		}
 	}
 	for _, member := range group.Members(first.Cluster, n.Name) {
-		if n.Kept[member.Location] = nil; !selected[member.Location] {
+		if size++; !selected[member.Location] {
 			n.Others = append(n.Others, &Listing{Side: new(*member)})
 		}
 	}
-	n.IsGroup = annotations.IsGroup(len(n.Kept))
+	n.IsGroup = annotations.IsGroup(size)
 }
 
 // readPoints only reads the pools of the other members if they matter, because their Ceph cluster can be down.
 func (n *Namespace) readPoints(ctx context.Context, pools poolPoints) {
-	hasSets := false
-	for _, l := range n.Selected {
+	listings := n.Selected
+	if n.IsGroup {
+		listings = slices.Concat(n.Selected, n.Others)
+	}
+	for _, l := range listings {
 		pools.fill(ctx, l)
-		hasSets = hasSets || slices.ContainsFunc(l.Points, func(s State) bool { return !s.Point.Set.IsZero() })
-	}
-	if !n.IsGroup && !hasSets {
-		return
-	}
-	for _, l := range n.Others {
-		pools.fill(ctx, l)
-	}
-	for _, l := range slices.Concat(n.Selected, n.Others) {
-		if _, isMember := n.Kept[l.Location]; isMember {
-			n.Kept[l.Location] = l.Kept()
-		}
-		if n.SetErr == nil {
-			n.SetErr = l.PointsErr
-		}
+		n.SetErr = cmp.Or(n.SetErr, l.PointsErr)
 	}
 }
 
@@ -208,7 +198,7 @@ func (l *Listing) readNewest(ctx context.Context) error {
 			l.Interrupted = saved.Point
 		}
 	}
-	l.readRestarts(ctx, l.Image)
+	l.readEvidence(ctx, l.Image)
 	l.noteImage()
 	l.judge(ctx, l.Image)
 	return nil

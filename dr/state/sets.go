@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -19,24 +21,28 @@ import (
 // This file chooses the set of a consistency group. A volume's part of it is its newest state, the state before that in
 // a snapshot of the copy, or a recovery point.
 
-// readRestarts reads what noteSets needs for a copy.
-func (l *Listing) readRestarts(ctx context.Context, copied rbd.Image) {
+// readEvidence reads what noteSets needs for a copy.
+func (l *Listing) readEvidence(ctx context.Context, copied rbd.Image) {
 	if copied.SetLabel == "" || copied.IsPrimary() {
 		return
 	}
-	l.Restarts, l.RestartsErr = observe.Restarts(ctx, l.Side)
+	l.Evidence, l.EvidenceErr = observe.Evidence(ctx, l.Side)
 	versions, _ := observe.CephVersions(ctx, l.Side)
 	l.lags = len(versions) > 0 && versions[len(versions)-1].Major <= rbd.LastLaggingRelease
 }
 
 // noteSets marks the newest state of a copy if it is a part of a set, and sets SetBefore.
 func (l *Listing) noteSets(copied rbd.Image) {
-	if l.RestartsErr != nil {
+	if l.EvidenceErr != nil {
 		return
 	}
-	for _, part := range group.PartsOf(copied, l.Claim.Namespace, l.Restarts) {
-		at := rbd.DataTime{Time: part.Time, IsUpperBound: part.Time.Before(part.Set)}
-		switch {
+	if l.Peer != nil {
+		l.Evidence.Original = l.Peer.Image
+	}
+	l.members = ""
+	for _, part := range group.PartsOf(copied, l.Claim.Namespace, l.Evidence) {
+		at := rbd.DataTime{Time: part.Time, IsUpperBound: part.IsUpperBound}
+		switch l.members = part.Members; {
 		case part.IsNewest && l.Newest.Time.ClockAheadSeconds > 0:
 			l.Newest.Set = part.Set
 		case part.IsNewest:
@@ -50,70 +56,95 @@ func (l *Listing) noteSets(copied rbd.Image) {
 	}
 }
 
-// parts returns the states that can be the volume's part of a set. Of those with the same set, the one that is the
-// least work to deliver comes first.
+// parts returns the states that are parts of sets. Of those with the same set, the one that is the least work to
+// deliver comes first.
 func (l *Listing) parts() []State {
-	kept := volume.Filter(l.Points, func(s State) bool { return !s.Point.IsSuperseded })
 	// The record of a primary image says which set it gets, and not that it already has that data.
-	all := append(kept, l.Newest)
+	all := slices.Concat(l.Points, []State{l.Newest})
 	if !l.isUsable() {
-		all = slices.Concat([]State{l.Newest}, kept, []State{l.SetBefore})
+		all = slices.Concat([]State{l.Newest}, l.Points, []State{l.SetBefore})
 	}
 	return volume.Filter(all, func(s State) bool { return !s.Set.IsZero() })
+}
+
+// isSuperseded returns whether only --as-of may choose a state. The point that a failover is giving to the volume, or
+// has given to it, stays the default.
+func (l *Listing) isSuperseded(s State) bool {
+	isChosen := l.Restore.Point == s.Point.Image && !l.Restore.Returns && (l.isUsable() || l.IsRestoreUnfinished())
+	return s.Point.IsSuperseded && !isChosen
 }
 
 // partOf returns the volume's part of a set, or the zero State.
 func (l *Listing) partOf(set time.Time) State {
 	parts := l.parts()
-	if i := slices.IndexFunc(parts, func(s State) bool { return s.Set.Equal(set) }); i >= 0 {
+	if i := slices.IndexFunc(parts, func(s State) bool { return s.Set.Equal(set) && !l.isSuperseded(s) }); i >= 0 {
 		return parts[i]
 	}
 	return State{}
 }
 
-func (n *Namespace) members() []*Listing {
+// holdingsOf returns the parts of these volumes, for package group to put together.
+func holdingsOf(listings []*Listing) group.Holdings {
+	held := group.Holdings{}
+	for _, l := range listings {
+		held[l.Location] = nil
+		for _, s := range l.parts() {
+			part := group.Part{Set: s.Set, Time: s.Time.Time, Members: l.members}
+			if s.Source == Point && !s.IsInCopy {
+				part = group.PartIn(s.Point)
+			}
+			part.IsUnusable = l.isSuperseded(s)
+			held[l.Location] = append(held[l.Location], part)
+		}
+	}
+	return held
+}
+
+// volumes returns those of the group, whether or not they are selected.
+func (n *Namespace) volumes() []*Listing {
 	return append(volume.Filter(n.Selected, func(l *Listing) bool { return l.Owner.Release == nil }), n.Others...)
 }
 
-// NewestSet returns the ID of the newest set that all members have, and the time of its data. Both are zero if there is
-// none.
-func (n *Namespace) NewestSet() (set, at time.Time) {
-	var held [][]time.Time
-	members := n.members()
-	for _, l := range members {
-		var sets []time.Time
-		for _, part := range l.parts() {
-			sets = append(sets, part.Set)
-		}
-		held = append(held, sets)
+// NewestSet returns the set that the group gets by default. If there is an error, the volumes get their newest states
+// instead, and the set is the newest whole one or zero.
+//
+// A volume that can't be in a set doesn't count. One that has lost its image still can, through its recovery points,
+// but it doesn't take the others further back than a gap would.
+func (n *Namespace) NewestSet() (group.Set, error) {
+	hasCopy := func(l *Listing) bool { return l.Newest.Exists() && !l.isManaged }
+	hasOnlyPoints := func(l *Listing) bool { return !l.Newest.Exists() && !l.Image.Exists() && len(l.Points) > 0 }
+	able := volume.Filter(n.volumes(), func(l *Listing) bool { return hasCopy(l) || hasOnlyPoints(l) })
+	set := holdingsOf(able).NewestWhole()
+	err := checkSet(n, able, set)
+	if err != nil && slices.ContainsFunc(able, hasOnlyPoints) && slices.ContainsFunc(able, hasCopy) {
+		able = volume.Filter(able, hasCopy)
+		set = holdingsOf(able).NewestWhole()
+		err = checkSet(n, able, set)
 	}
-	set = group.NewestCommon(held)
-	for _, l := range members {
-		// The times only differ if the primary's clock is ahead.
-		if own := l.partOf(set).Time.Time; at.IsZero() || own.Before(at) {
-			at = own
-		}
-	}
-	return set, at
+	return set, err
 }
 
-// preferSet replaces the newest states of a group with its newest set, or else doubts them.
+// preferSet replaces the newest states of a group with its newest set, and doubts those that it can't replace.
 func preferSet(n *Namespace, choices []Choice) {
-	set, _ := n.NewestSet()
-	why := checkSet(n, set)
+	set, why := n.NewestSet()
+	kept := n.keptSets()
 	for i, l := range n.Selected {
-		c, part := &choices[i], l.partOf(set)
-		// A deleted image doesn't need a usable copy in the trash to get its part.
-		isRefused := c.Err != nil && (l.Image.Exists() || why != nil)
+		c, part := &choices[i], l.partOf(set.ID)
+		getsPart := why == nil && part.Exists()
 		switch {
-		case l.Owner.Release != nil || isRefused:
-		case l.hasFinalData(part) && why == nil:
-			c.Set = set
-		case l.hasFinalData(part):
-		case why == nil:
+		case l.Owner.Release != nil || c.Err != nil && l.Image.Exists():
+		case getsPart && l.hasFinalData(part):
+			c.Set = set.ID
+		case getsPart:
+			// A deleted image doesn't need a usable copy in the trash to get its part.
 			*c = choosePart(l, *c, part)
-		case c.Source != Point:
-			c.addDoubt(doubtWithoutSet(n, why))
+		case c.Err != nil:
+			if advice := n.adviseOnKeptSet(l, kept); advice != "" {
+				c.Err = fmt.Errorf("%w. %s", c.Err, advice)
+			}
+		case l.hasFinalData(part) && (why != nil || l.isUsable()), c.Source == Point:
+		default:
+			c.addDoubt(doubtWithoutSet(n, why, n.adviseOnKeptSet(l, kept)))
 		}
 	}
 }
@@ -153,17 +184,16 @@ func (l *Listing) hasBegun(part State) bool {
 	return l.isUsable() && (isRecorded || isWriting || isGiven)
 }
 
-// checkSet says why the members of a group shouldn't get a set. It has the one rule for the age of a set.
-func checkSet(n *Namespace, set time.Time) error {
-	members := n.members()
-	if set.IsZero() {
-		return cmp.Or(n.SetErr, explainGap(members))
+// checkSet says why the volumes shouldn't get a set. It has the one rule for the age of a set.
+func checkSet(n *Namespace, listings []*Listing, set group.Set) error {
+	if !set.Exists() {
+		return cmp.Or(n.SetErr, explainGap(listings))
 	}
 	var sides []*volume.Side
 	var lead time.Duration
 	hasBegun, isAgeKnown := false, false
-	for _, l := range members {
-		part := l.partOf(set)
+	for _, l := range volume.Filter(listings, func(l *Listing) bool { return set.Has(l.Location) }) {
+		part := l.partOf(set.ID)
 		switch {
 		case part.Source == Point && !part.IsInCopy && n.SetErr != nil:
 			return n.SetErr
@@ -181,7 +211,7 @@ func checkSet(n *Namespace, set time.Time) error {
 	case !isAgeKnown:
 		return errors.New("none of its volumes has a copy that shows how old its newest set is")
 	case lead > group.MaxAge(group.Interval(sides).Duration()):
-		return errors.New("its newest set is more than three intervals older")
+		return cmp.Or(explainRestart(listings), errors.New("its newest set is more than three intervals older"))
 	}
 	return nil
 }
@@ -190,36 +220,83 @@ func otherDataError(l *Listing) error {
 	return fmt.Errorf("an earlier failover has given %s other data", l.Claim.Name)
 }
 
-// explainGap says why the members have no set in common.
-func explainGap(members []*Listing) error {
-	for _, l := range members {
+// explainGap says why the volumes have no whole set.
+func explainGap(listings []*Listing) error {
+	hasPart := func(l *Listing) bool {
+		return slices.ContainsFunc(l.parts(), func(s State) bool { return !l.isSuperseded(s) })
+	}
+	for _, l := range listings {
 		switch {
-		case l.RestartsErr != nil:
-			return fmt.Errorf("a restart of rbd-mirror can't be ruled out: %w", l.RestartsErr)
-		case l.hasFinalData(State{}) && slices.ContainsFunc(members, func(o *Listing) bool { return o.parts() != nil }):
+		case l.EvidenceErr != nil:
+			return fmt.Errorf("a restart of rbd-mirror can't be ruled out: %w", l.EvidenceErr)
+		case l.hasFinalData(State{}) && slices.ContainsFunc(listings, hasPart):
 			return otherDataError(l)
 		}
 	}
-	for _, l := range members {
-		if len(group.PartsOf(l.Image, l.Claim.Namespace, group.Restarts{})) > len(l.parts()) && l.lags {
+	return cmp.Or(explainRestart(listings), errors.New("it has no complete set"))
+}
+
+// ExplainRestart returns an error if a restart of rbd-mirror has cost the group's copies a set.
+func (n *Namespace) ExplainRestart() error { return explainRestart(n.volumes()) }
+
+func explainRestart(listings []*Listing) error {
+	for _, l := range listings {
+		count := func(e group.Evidence) int { return len(group.PartsOf(l.Image, l.Claim.Namespace, e)) }
+		if l.lags && count(group.Evidence{Original: l.Evidence.Original}) > count(l.Evidence) {
 			return errors.New("rbd-mirror has restarted since its last set, which can have changed that data")
 		}
 	}
-	return errors.New("it has no complete set")
+	return nil
 }
 
-func doubtWithoutSet(n *Namespace, why error) volume.Doubt {
+// keptSets returns the whole sets among the group's points that it has had since its last failback, from the newest to
+// the oldest.
+func (n *Namespace) keptSets() []group.Set {
+	held := group.Holdings{}
+	for _, l := range n.volumes() {
+		parts := group.PartsIn(l.Kept())
+		for i := range parts {
+			parts[i].IsUnusable = parts[i].IsUnusable && l.Image.Exists() && !l.isUsable()
+		}
+		held[l.Location] = parts
+	}
+	whole := volume.Filter(held.Sets(), func(s group.Set) bool { return s.IsWhole })
+	slices.Reverse(whole)
+	return whole
+}
+
+// adviseOnKeptSet returns a sentence that says how a volume gets the newest of these sets that it has, or "".
+func (n *Namespace) adviseOnKeptSet(l *Listing, kept []group.Set) string {
+	i := slices.IndexFunc(kept, func(s group.Set) bool { return s.Has(l.Location) })
+	if i < 0 {
+		return ""
+	}
+	selection := pvc.Selection{Namespace: n.Name}
+	if volumes := n.volumes(); len(kept[i].Parts) < len(volumes) {
+		for _, other := range volume.Filter(volumes, func(o *Listing) bool { return kept[i].Has(o.Location) }) {
+			selection.Names = append(selection.Names, other.Claim.Name)
+		}
+	}
+	return fmt.Sprintf("To get its newest recovery point that is a set instead, now or afterwards, run the failover "+
+		"with only %s %s", strings.Join(selection.Arguments(), " "), volume.AsOfFlags(kept[i].Latest()))
+}
+
+// doubtWithoutSet takes the reason why the whole group has no set, which is nil if only this volume has no part.
+func doubtWithoutSet(n *Namespace, why error, advice string) volume.Doubt {
 	doubt := volume.Doubt{
 		Kind: volume.NoSetDoubt,
-		Text: fmt.Sprintf("the consistency group %s gets the newest copies of its volumes, which may not fit "+
-			"together, because %v", n.Name, why),
-		Remedy: fmt.Sprintf("A namespace with the annotation %s=false never has this doubt (%s)",
-			v1alpha1.ConsistencyGroupAnnotation, group.Page),
+		Text: fmt.Sprintf("it isn't in the newest set of the consistency group %s, so it gets its newest copy, which "+
+			"may not fit together with the other volumes", n.Name),
 	}
-	if kept := n.Kept.NewestComplete(); kept.Exists() {
-		doubt.Remedy = ""
-		doubt.Text += fmt.Sprintf(". To get its newest recovery point that is a set instead, now or afterwards, run "+
-			"the failover with only -n %s --all %s", n.Name, volume.AsOfFlags(kept.Latest()))
+	if why != nil {
+		doubt.Text = fmt.Sprintf("the consistency group %s gets the newest copies of its volumes, which may not fit "+
+			"together, because %v", n.Name, why)
+	}
+	if advice != "" {
+		doubt.Text += ". " + advice
+	} else if why != nil {
+		doubt.Remedy = fmt.Sprintf("A namespace with the annotation %s=false never has this doubt (%s)",
+			v1alpha1.ConsistencyGroupAnnotation, group.Page)
 	}
 	return doubt
 }

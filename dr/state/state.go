@@ -10,7 +10,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
-	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -60,22 +59,24 @@ func (s State) Exists() bool { return s.Source != "" }
 // MayBeTorn returns whether an interrupted transfer has left it uncertain which snapshot has the right data.
 func (s State) MayBeTorn() bool { return s.Recovery.Alternative != 0 }
 
-// Listing has the states of a volume in one cluster. The caller sets the first two fields, and List the others.
+// Listing has the states of a volume in one cluster. The caller sets the first three fields, and List the others.
 type Listing struct {
 	// Side is the volume in that cluster. Its image must have been read.
 	*volume.Side
 	// Peer is the volume in the other cluster, whose image has the exact time of each snapshot. It can be nil.
 	Peer *volume.Side
+	// IsApart is true if the volume needn't get the same set as the other selected ones.
+	IsApart bool
 
 	// Newest is the newest data that the cluster has in full. If there is none, Missing says why.
 	Newest  State
 	Missing error
 	// SetBefore is the copy's part of the set before that of Newest, as a Point. It can be zero.
 	SetBefore State
-	// Restarts decide which sets the copy can be trusted to hold, and are only read if it has a label. RestartsErr
-	// says why they are unknown, in which case it holds none.
-	Restarts    group.Restarts
-	RestartsErr error
+	// Evidence decides which sets the copy can be trusted to hold, and is only read if it has a label. EvidenceErr says
+	// why it is unknown, in which case the copy holds none.
+	Evidence    group.Evidence
+	EvidenceErr error
 	// Points are the finished recovery points, from the oldest to the newest. PointsErr says why they are unknown.
 	Points    []State
 	PointsErr error
@@ -93,6 +94,11 @@ type Listing struct {
 
 	// lags is false if nobody has checked which data the snapshots of this Ceph release hold.
 	lags bool
+	// members are those of the sets in its copy. isManaged is true if somebody else mirrors the volume.
+	members   group.Roster
+	isManaged bool
+	// hasLaterWrites is true if the volume no longer has the data that a finished Restore gave it. Settle sets it.
+	hasLaterWrites bool
 }
 
 // Kept returns the records of the Points.
@@ -141,41 +147,4 @@ func (l *Listing) Way(c Choice) Way {
 		return Rewrite
 	}
 	return Promote
-}
-
-// Wish says which data the user wants. The zero value asks for the newest.
-type Wish struct {
-	// AsOf asks for the newest recovery point at or before this time.
-	AsOf time.Time
-	// Ago is set if the user has given AsOf as a time before now.
-	Ago time.Duration
-	// Returns is true for volume restore, which gives the volume back to the other cluster afterwards.
-	Returns bool
-}
-
-// IsNewest returns whether the wish is for the newest data.
-func (w Wish) IsNewest() bool { return w.AsOf.IsZero() }
-
-// Announce tells the user which instant a relative time stands for. It does nothing for any other wish.
-func (w Wish) Announce(r *run.Runner) {
-	if w.Ago != 0 {
-		r.Announce("--as-of stands for %s.", volume.FormatAsOf(w.AsOf))
-	}
-}
-
-// repetitionWindow is how long after its last write the same relative time still stands for the same command.
-const repetitionWindow = time.Hour
-
-// Resume returns the wish of an earlier run if this one repeats it. "2h" would otherwise be a later time with each run,
-// and could reach a point that already has the mistake.
-func (w Wish) Resume(listings []*Listing, now time.Time) Wish {
-	for _, l := range listings {
-		earlier := l.Restore
-		isSame := w.Ago != 0 && earlier.Ago == w.Ago && earlier.Returns == w.Returns
-		if isSame && (l.IsRestoreUnfinished() || now.Sub(earlier.Changed) < repetitionWindow) {
-			w.AsOf = earlier.AsOf
-			break
-		}
-	}
-	return w
 }

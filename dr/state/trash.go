@@ -43,7 +43,7 @@ func (l *Listing) readTrash(ctx context.Context) error {
 	if !l.Trashed.IsHalfCopied() {
 		l.Newest.UnfinishedSnapshots = l.Trashed.UnfinishedUserSnapshots()
 	}
-	l.readRestarts(ctx, l.Trashed)
+	l.readEvidence(ctx, l.Trashed)
 	l.noteSets(l.Trashed)
 	l.judge(ctx, l.Trashed)
 	return nil

@@ -63,12 +63,16 @@ func addDisasters(ctx context.Context, statuses []Status, observations []*observ
 		// The choices have the errors too.
 		namespaces, _ := state.List(ctx, listings, nil)
 		for _, n := range namespaces {
-			_, newestSet := n.NewestSet()
+			set, why := n.NewestSet()
 			for i, choice := range state.Choose(n, state.Wish{}) {
 				status := statusOf[n.Selected[i]]
 				if status.Disaster = describeChoice(choice, n.Selected[i].Cluster.Name); status.Group != nil {
 					// The agent's record is up to a round old.
-					status.Group = groupWithSet(newestSet, time.Now())
+					status.Group = groupWithSet(set.Time, time.Now())
+					status.Group.IsLeftOut = set.Exists() && !set.Has(n.Selected[i].Location)
+					if status.Group.IsLeftOut && why == nil && status.Disaster.withoutSet != "" {
+						status.Disaster.withoutSet = "PVC " + status.Claim + " wouldn't get a part of its group's set"
+					}
 				}
 			}
 		}

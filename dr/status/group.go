@@ -18,6 +18,8 @@ type Group struct {
 	// the group. Both are empty if there is no such set.
 	NewestSet  time.Time `json:"newestSet,omitzero"`
 	AgeSeconds *int64    `json:"ageSeconds,omitempty"`
+	// IsLeftOut is true if the volume has no part of that set.
+	IsLeftOut bool `json:"leftOut,omitempty"`
 }
 
 func groupWithSet(newest, now time.Time) *Group {
@@ -68,14 +70,14 @@ func checkSets(v *verdict, primary, standby *observe.Site) {
 	case isMissing(primary) || isMissing(standby):
 		// checkAgents reports that.
 	case sent.Refusal != "" && !primary.Agent.IsSilent:
-		v.addProblem("no set of its consistency group can be taken in %s: %s", primary.Cluster.Name,
+		v.addProblem("it gets no set of its consistency group in %s: %s", primary.Cluster.Name,
 			records.QuoteAgent(sent.Refusal))
 	case isRecent(kept.NewestSet):
 	case isStarting:
-		v.addWarning("its consistency group is waiting for a complete set. Until then, a forced failover only " +
-			"offers data that may not fit together, or an older recovery point")
+		v.addWarning("it is waiting for a complete set of its consistency group. Until then, a forced failover " +
+			"only offers data that may not fit together, or an older recovery point")
 	default:
-		v.addProblem("its consistency group has had no complete set for more than three intervals. %s",
+		v.addProblem("it has had no complete set of its consistency group for more than three intervals. %s",
 			explainMissingSets(primary, standby))
 	}
 }

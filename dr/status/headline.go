@@ -182,7 +182,9 @@ func (report *Report) describeProtection() []string {
 	return []string{verdict}
 }
 
-func lacksSet(v Status) bool { return v.Group != nil && v.Group.AgeSeconds == nil }
+func lacksSet(v Status) bool {
+	return v.Group != nil && (v.Group.AgeSeconds == nil || v.Group.IsLeftOut)
+}
 
 func longestRPO(volumes []Status) (longest time.Duration, isKnown bool) {
 	for _, v := range volumes {

@@ -20,6 +20,9 @@ const (
 	// InterruptedDoubt means that a command with --as-of hasn't finished, so that the newest copy can have the data
 	// that the user wanted to discard.
 	InterruptedDoubt DoubtKind = "interrupted"
+	// RepeatedDoubt means that the same --as-of has already taken a volume back, so that the command may be a retry
+	// which would discard good writes.
+	RepeatedDoubt DoubtKind = "repeated"
 	// NewerDataDoubt means that a resync would discard the version that may be the newer one.
 	NewerDataDoubt DoubtKind = "newer-data"
 	// DeletedByMistakeDoubt means that the application may still need a volume whose PVC is gone.

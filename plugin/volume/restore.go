@@ -26,12 +26,13 @@ func restoreCommand() *cobra.Command {
 			"The points are in the cluster STANDBY, so both clusters have to work, and the pool has to be mirrored " +
 			"in both directions. The command compares both copies of each volume, and then only sends what differs " +
 			"from the point. If a restore isn't possible, it prints the forced failover that you can use instead.\n" +
-			"If the command is interrupted, run it again. It leaves the volumes alone that it has finished.",
+			"If the command is interrupted, run it again. It leaves the volumes alone that it has finished. If " +
+			"you repeat a finished restore after the application has written, that is the doubt \"repeated\".",
 		Example: "  " + output.Program + " volume restore east west -n shop --all --as-of 2h\n" +
 			"  " + output.Program + " volume restore east west db -n shop --as-of 2027-01-31T14:00Z",
 	}
 	asOf.addTo(cmd, "go back to")
-	o.addAccept(cmd, volume.DamagedDoubt, volume.NoSetDoubt)
+	o.addAccept(cmd, volume.DamagedDoubt, volume.NoSetDoubt, volume.RepeatedDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		if asOf.IsNewest() {

@@ -9,8 +9,8 @@ import rbd
 from ops.omaps import omap, set_omap
 
 LABEL_KEY = "metadata_rook-clusterset.io/set"
-# The image can be in the other cluster, so a label is cut short.
-MAX_LENGTH = 1024
+# The image can be in the other cluster, so a label is cut short. This leaves room for 2,000 members.
+MAX_LENGTH = 16 << 10
 
 
 def label_of(pool: rados.Ioctx, image: rbd.Image) -> str:

@@ -51,6 +51,13 @@ def label_with_history(image: rbd.Image, member: dict[str, Any]) -> dict[str, An
     return dict(label, previous=previous)
 
 
+def id_of(members: list[dict[str, Any]], locked_at: int) -> str:
+    """Returns the time of the set, unless that second hasn't passed the least ID that the caller allows."""
+    least: str = members[0]["label"]["set"]
+    now = format_time(locked_at)
+    return now if now[:-1] > least[:len(now) - 1] else least
+
+
 def take_set(_: None, members: list[dict[str, Any]]) -> dict[str, Any]:
     """Takes a labeled mirror snapshot of each image at an instant at which none of them can be written.
 
@@ -73,7 +80,8 @@ def take_set(_: None, members: list[dict[str, Any]]) -> dict[str, Any]:
         image.lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE_TRANSIENT)
         locked.wait()
         # Halfway to the next scheduled snapshot, the clocks of the two clusters may differ the most in both directions.
-        times = {"set": format_time(locked_at[0]), "until": format_time((locked_at[0] + due) / 2)}
+        times = {"set": id_of(members, locked_at[0]), "time": format_time(locked_at[0]),
+                 "until": format_time((locked_at[0] + due) / 2)}
         # Whoever breaks the lock from here on blocklists this client first, so that the snapshot fails.
         fail_unless_locked(image, member["image"])
         try:
@@ -102,4 +110,4 @@ def take_set(_: None, members: list[dict[str, Any]]) -> dict[str, Any]:
     if None in snapshots:
         raise Failure("a client has kept the lock of its image for more than {} seconds".format(LOCK_TIMEOUT),
                       errno.ETIMEDOUT)
-    return {"set": format_time(locked_at[0]), "snapshots": snapshots}
+    return {"set": format_time(locked_at[0]), "id": id_of(members, locked_at[0]), "snapshots": snapshots}

@@ -1,0 +1,91 @@
+package failover_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
+
+func TestFinishedRestoreIsOnlyRepeatedWithoutADoubtIfNothingWasWritten(t *testing.T) {
+	t.Parallel()
+	drtest.WithCloningCeph(t, func(t *testing.T, w *drtest.World) {
+		d := withDamage(w, "a")
+		restore := drtest.RestoreAsOf(d.before)
+		w.Command().Must(restore)
+		again := w.Command()
+		require.Contains(t, again.Must(restore), "a: restored in east")
+		require.Empty(t, again.Written)
+
+		w.East.WriteObject("a", drtest.ObjectCount-1, "later", false)
+		later := w.East.Read("a")
+		refused := w.Command()
+		err := refused.RequireDoubt(restore, volume.RepeatedDoubt, "a")
+		require.ErrorContains(t, err, "gave it the data of "+volume.FormatAsOf(d.before)+", and finished at")
+		require.NotContains(t, refused.Output(), "restored")
+		drtest.RequireData(t, later, w.East.Read("a"), "after the refusal")
+
+		w.Command().Must(drtest.Despite(restore, volume.RepeatedDoubt))
+		requireRestored(w, d.good, "after the second way back")
+	})
+}
+
+func TestVolumeWithLaterWritesIsNeverCountedAsAPartOfTheSet(t *testing.T) {
+	for name, c := range map[string]struct {
+		goBack func(time.Time) drtest.Action
+		site   func(*drtest.World) *drtest.Site
+	}{
+		"restore":  {drtest.RestoreAsOf, func(w *drtest.World) *drtest.Site { return w.East }},
+		"failover": {drtest.ForceWestAsOf, func(w *drtest.World) *drtest.Site { return w.West }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				g := w.WithGroup("a", "b", "c")
+				good, site := g.NextSet("good"), c.site(w)
+				goBack := c.goBack(time.Now().Add(-time.Second))
+				g.NextSet("bad")
+				w.Command("a", "b").Must(goBack)
+				site.Write("a", "later")
+
+				refused := w.Command()
+				_ = refused.RequireDoubt(goBack, volume.RepeatedDoubt, "a")
+				require.Empty(t, refused.Written)
+				w.Command().Must(drtest.Despite(goBack, volume.RepeatedDoubt))
+				site.RequireInstant(good, "the set")
+				require.Len(t, w.West.DiscardedPointsOf("b"), 1, "b hasn't been written, so it doesn't go back again")
+			})
+		})
+	}
+}
+
+func TestSameRelativeTimeAfterASecondMistakeChoosesTheNewPoint(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b")
+		w.West.AskForPoints("9x1s")
+		restore := func(c *drtest.Command) error {
+			return drtest.RestoreWith(state.Wish{AsOf: time.Now().Add(-5 * time.Minute), Ago: 5 * time.Minute})(c)
+		}
+		mistakeAfter := func(label string) (drtest.Instant, string) {
+			good := g.NextSet(label)
+			at := w.Command().Status()["a"].Group.NewestSet
+			time.Sleep(5 * time.Minute)
+			g.NextSet("bad")
+			return good, volume.FormatAsOf(at)
+		}
+		first, firstTime := mistakeAfter("first state")
+		w.Command().Must(restore)
+		w.East.RequireInstant(first, "after the first restore")
+
+		g.Settle()
+		second, secondTime := mistakeAfter("second state")
+		err := w.Command().RequireDoubt(restore, volume.RepeatedDoubt, "a", "b")
+		require.ErrorContains(t, err, "gave it the data of "+firstTime)
+		require.ErrorContains(t, err, "for that of "+secondTime)
+		w.Command().Must(drtest.Despite(restore, volume.RepeatedDoubt))
+		w.East.RequireInstant(second, "after the second restore")
+	})
+}
