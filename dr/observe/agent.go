@@ -8,7 +8,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
-	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // agentSilence is the age of its heartbeat at which an agent counts as stopped, as in the alert VolumeAgentMissing.
@@ -26,13 +25,6 @@ func readTools(ctx context.Context, s *Site) {
 	if found, err := Preflight(ctx, s.Side); err == nil {
 		s.ToolboxFault = found.ImageFault()
 	}
-}
-
-// Tools returns the site of a side with nothing but Agent and ToolboxFault.
-func Tools(ctx context.Context, side *volume.Side) *Site {
-	s := &Site{Side: side}
-	readTools(ctx, s)
-	return s
 }
 
 // CheckAgent refuses a volume that no agent looks after in this site, so that nothing would find damage in its copy.

@@ -19,6 +19,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -82,6 +83,10 @@ func Run(ctx context.Context, o run.Options, from, to volume.Cluster, choices Op
 			return err
 		}
 		run.Steps(ctx, r, tasks, p.steps())
+		status.Conclude(ctx, r, from, to, volume.Filter(tasks, func(t *task) bool { return !t.onlyClaim }),
+			func(t *task) string {
+				return fmt.Sprintf("%s has a complete copy, and gets a new one every %s", to.Name, t.interval)
+			})
 		return reportMissingCopies(ctx, r, from, to)
 	})
 }
@@ -481,6 +486,5 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 	if t.scheduleErr != nil {
 		return t.scheduleErr
 	}
-	return risk.ConcludeMirrored(ctx, p.Runner, t.Volume,
-		fmt.Sprintf("%s has a complete copy, and gets a new one every %s", t.To.Cluster.Name, t.interval))
+	return status.RefuseDamagedCopy(ctx, t.Pair)
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
-	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/status"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -70,6 +70,8 @@ func Run(ctx context.Context, o run.Options, kept, discarded volume.Cluster, isP
 			tasks = append(tasks, &task{Volume: v})
 		}
 		run.Steps(ctx, r, tasks, resyncer{r, isPermanent}.steps())
+		status.Conclude(ctx, r, kept, discarded, tasks,
+			func(*task) string { return discarded.Name + " has a complete copy" })
 		return nil
 	})
 }
@@ -434,7 +436,7 @@ func (r resyncer) checkCopy(ctx context.Context, t *task) error {
 	}
 	t.DataTime = t.To.Image.DataTime(t.From.Image)
 	// An image that hasn't been replaced keeps its damage, which makes this fail.
-	return risk.ConcludeMirrored(ctx, r.Runner, t.Volume, t.To.Cluster.Name+" has a complete copy")
+	return status.RefuseDamagedCopy(ctx, t.Pair)
 }
 
 // clearRecords removes the last verification, and the records of this and of any abandoned resync. It also records that
