@@ -49,7 +49,7 @@ func findCandidate(original, copied rbd.Image, since baseline) (candidate, bool)
 		return candidate{}, false
 	}
 	previous := original.Snapshots[at-1]
-	wasReceived := previous.IsOwn() && previous.ID >= since.newest.Namespace.PrimaryID
+	wasReceived := previous.IsOwn() && !previous.IsDemotion() && previous.ID >= since.newest.Namespace.PrimaryID
 	// The snapshot has the size of its own transfer.
 	isCutShort := s.Size < previous.Size
 	if !wasReceived || isCutShort || hasUserSnapshotBetween(original, copied, previous, s) {
