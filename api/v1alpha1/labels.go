@@ -130,6 +130,8 @@ const (
 	// DiscardedImageAnnotation on a PersistentVolume identifies the image that a resync has discarded. Ceph keeps
 	// that image until it reaches the peer, and a forced failover must not take it for a copy.
 	DiscardedImageAnnotation = "rook-clusterset.io/discarded-image"
+	// PlannedDemotionAnnotation is the time at which a planned failover or a restore last began to demote the image.
+	PlannedDemotionAnnotation = "rook-clusterset.io/planned-demotion"
 	// VolumeMetadataKey in the metadata of a protected RBD image has its PersistentVolume as JSON, so that a failover
 	// can create that again too.
 	VolumeMetadataKey = "rook-clusterset.io/pv"

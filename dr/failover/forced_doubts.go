@@ -56,6 +56,16 @@ func (f *forcedFailover) doubtIfTakenOver(ctx context.Context, t *promotion) err
 	case t.Image.IsPrimary() && t.LastForcedFailover() == nil && t.isPrimaryInLost(ctx):
 		doubt.Text = fmt.Sprintf("it is also primary in %[1]s, and nothing shows that %[2]s took it over, so %[1]s "+
 			"may have the newer data", f.lost.Name, t.Cluster.Name)
+	case t.mayBeLeftBehind() && t.isPrimaryInLost(ctx):
+		doubt.Text = fmt.Sprintf("it is primary in %[1]s, and no planned failover has demoted it in %[2]s, so %[1]s "+
+			"may have the newer data", f.lost.Name, t.Cluster.Name)
+	case t.mayBeLeftBehind() && t.Peer == nil:
+		doubt = volume.Doubt{
+			Kind: volume.OutdatedDoubt,
+			Text: fmt.Sprintf("it has been demoted in %[1]s without a planned failover, and its image in %[2]s can't "+
+				"be read. If %[2]s has taken it over in the meantime, %[1]s only has the data from before that",
+				t.Cluster.Name, f.lost.Name),
+		}
 	default:
 		return nil
 	}
@@ -64,11 +74,22 @@ func (f *forcedFailover) doubtIfTakenOver(ctx context.Context, t *promotion) err
 	return nil
 }
 
+// mayBeLeftBehind returns whether the image was primary until somebody demoted it, and nothing shows that the
+// application was still using it then.
+func (t *promotion) mayBeLeftBehind() bool {
+	isHandedOver := t.Peer != nil && t.Peer.Image.HasReceived(t.Image.NewestNonOrphan().ID)
+	return t.HasUnplannedDemotion() && t.LastForcedFailover() == nil && !isHandedOver
+}
+
 // doubtIfNothingMoves doubts volumes that are all primary already, while nothing is known about the other cluster. The
 // user expects the application to be there, so a failover that this cluster has never heard of may have moved it. That
-// doesn't apply beside volumes that do move, because a pair of clusters can mirror in both directions.
+// doesn't apply beside volumes that do move, because a pair of clusters can mirror in both directions. An image
+// that has merely been demoted counts as primary.
 func (f *forcedFailover) doubtIfNothingMoves(promotions []*promotion) {
-	hasMoved := func(t *promotion) bool { return t.Image.Phase() != rbd.Primary || t.LastForcedFailover() != nil }
+	hasMoved := func(t *promotion) bool {
+		wasPrimary := t.Image.Phase() == rbd.Primary || t.HasUnplannedDemotion()
+		return !wasPrimary || t.LastForcedFailover() != nil
+	}
 	if slices.ContainsFunc(promotions, hasMoved) {
 		return
 	}

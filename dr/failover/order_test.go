@@ -28,7 +28,8 @@ func TestOrderOfWrites(t *testing.T) {
 		}},
 		"a planned failover": {protectedThen(func(*drtest.World) {}), drtest.ToWest, []string{
 			"east: mirror snapshot", "west: set_omap", "east: set_omap",
-			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote",
+			"east: patch PersistentVolume", "east: mirror demote",
+			"west: set_omap", "east: set_omap", "west: mirror promote",
 			"east: patch PersistentVolume", "west: schedule add",
 		}},
 		"a planned failover that repairs the copy and creates the objects": {func(w *drtest.World) {
@@ -38,7 +39,8 @@ func TestOrderOfWrites(t *testing.T) {
 			"east: mirror snapshot", "west: set_omap", "east: set_omap",
 			"east: rewrite", "east: mirror snapshot", "west: set_omap", "east: set_omap",
 			"west: create PersistentVolume", "west: create PersistentVolumeClaim",
-			"east: mirror demote", "west: set_omap", "east: set_omap", "west: mirror promote",
+			"east: patch PersistentVolume", "east: mirror demote",
+			"west: set_omap", "east: set_omap", "west: mirror promote",
 			"east: patch PersistentVolume", "west: schedule add",
 		}},
 		"a forced failover between two transfers": {protectedThen((*drtest.World).Disaster), drtest.ForceWest, []string{

@@ -432,6 +432,9 @@ func (f *plannedFailover) demoteImage(ctx context.Context, m *move) error {
 	if !m.wasPrimary {
 		return nil
 	}
+	if err := change.WritePV(ctx, f.Runner, m.From, volume.PlannedDemotion(time.Now())); err != nil {
+		return err
+	}
 	return change.Mirroring(ctx, f.Runner, m.From, "demote the image", "demote")
 }
 

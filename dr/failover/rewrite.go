@@ -148,6 +148,9 @@ func (d *delivery) timeOfDiscarded(now time.Time) rbd.DataTime {
 		at = rbd.DataTime{Time: d.discardedTime}
 	case d.wasPrimary() && !d.choice.IsDefault:
 		at = rbd.DataTime{Time: now.UTC().Truncate(time.Second), IsUpperBound: d.found == rbd.Restoring}
+	case d.HasUnplannedDemotion():
+		// The image can have writes from after the time of its data, and --as-of must not return those too early.
+		at = rbd.DataTime{Time: now.UTC().Truncate(time.Second), IsUpperBound: true}
 	}
 	at = d.Kept().TimeOfDiscarded(at)
 	if d.discarded != nil && !at.Time.After(points.UndoTime(*d.discarded)) {

@@ -86,6 +86,7 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 	for _, key := range []string{
 		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
 		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation, v1alpha1.ReleasedAnnotation,
+		v1alpha1.PlannedDemotionAnnotation,
 		v1alpha1.SourceMetadataAnnotation, v1alpha1.UnusedAnnotation, v1alpha1.DeclaredAnnotation,
 	} {
 		delete(pv.Annotations, key)

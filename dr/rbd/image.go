@@ -275,8 +275,8 @@ func (i Image) UnfinishedUserSnapshots() []string {
 type DataTime struct {
 	// Time is when the primary took the snapshot. The copy has all writes before it.
 	Time time.Time `json:"time"`
-	// IsUpperBound is true if Time is only the start of the transfer. The data is older than that, by however far
-	// mirroring was lagging behind.
+	// IsUpperBound is true if Time is only the start of the transfer, or a demotion. The data is older than that, by an
+	// unknown amount.
 	IsUpperBound bool `json:"isUpperBound,omitempty"`
 	// ClockAheadSeconds is set if the primary's clock is noticeably ahead of the clock in the copy's cluster. The
 	// clocks then differ by at least this much, and Time is an upper bound.
@@ -314,7 +314,8 @@ func (i Image) isReportCurrent() bool {
 // cluster, or the zero Image if it can't be read.
 //
 // The exact time comes from the peer's snapshot or from the report. The timestamp of the local snapshot is the last
-// resort, because it only says when the transfer started.
+// resort, because it only says when the transfer started. A demotion never gives an exact time, because anybody can
+// demote an image long after the application has left it.
 func (i Image) DataTime(peer Image) *DataTime {
 	s, exists := i.NewestComplete()
 	original := slices.IndexFunc(peer.Snapshots, func(o Snapshot) bool { return o.ID == s.Namespace.PrimaryID })
@@ -323,13 +324,41 @@ func (i Image) DataTime(peer Image) *DataTime {
 	case !exists:
 		return nil
 	case s.IsOwn():
-		return &DataTime{Time: ParseTime(s.Timestamp)}
+		return i.timeBeforeDemotion(s, peer)
+	case s.IsDemotion():
+		// The data can have writes from after any earlier snapshot, which a recovery point must not hide.
 	case original >= 0:
 		return limitToTransferStart(ParseTime(peer.Snapshots[original].Timestamp), ParseTime(s.Timestamp))
 	case reported > 0 && i.isReportCurrent():
 		return limitToTransferStart(time.Unix(reported, 0).UTC(), ParseTime(s.Timestamp))
 	}
 	return &DataTime{Time: ParseTime(s.Timestamp), IsUpperBound: true}
+}
+
+// timeBeforeDemotion returns the last time at which a demoted image is known to have had all of the volume's writes.
+//
+// That is the peer's promotion, if the peer has received the demotion first. Otherwise, it is the oldest snapshot since
+// the image became primary, because Ceph keeps the last one that the peer has received. The later ones prove nothing:
+// a schedule goes on taking them after the other cluster has taken the volume over.
+func (i Image) timeBeforeDemotion(demotion Snapshot, peer Image) *DataTime {
+	if received, _ := peer.NewestComplete(); received.IsCompleteCopy() && received.Namespace.PrimaryID == demotion.ID {
+		for _, s := range peer.Snapshots {
+			if s.ID > received.ID && s.IsOwn() && !s.IsDemotion() {
+				return &DataTime{Time: ParseTime(s.Timestamp)}
+			}
+		}
+	}
+	at := &DataTime{Time: ParseTime(demotion.Timestamp), IsUpperBound: true}
+	for _, s := range slices.Backward(i.Snapshots) {
+		switch {
+		case s.ID >= demotion.ID:
+		case !s.IsOwn():
+			return at
+		case !s.IsDemotion():
+			at = &DataTime{Time: ParseTime(s.Timestamp)}
+		}
+	}
+	return at
 }
 
 // clockTolerance is how far the primary's clock may be ahead before DataTime reports the difference.

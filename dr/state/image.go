@@ -74,6 +74,9 @@ func (l *Listing) TimeOfCopy() rbd.DataTime {
 	if !exists {
 		return rbd.DataTime{}
 	}
+	if stopped, isKnown := l.TimeOfPlannedStop(); isKnown {
+		return rbd.DataTime{Time: stopped}
+	}
 	found := *l.Image.DataTime(peer)
 	if earlier := l.LastForcedFailover(); earlier != nil && earlier.Snapshot == complete.ID && found.IsUpperBound {
 		return earlier.Data

@@ -137,8 +137,14 @@ func isNewCopy(d observe.Direction, now time.Time) bool {
 	return began == "" || now.Sub(rbd.ParseTime(began)) < firstReportTimeout
 }
 
-// noteData sets the time of the copy's data. If neither image is primary, the newer one is the original.
+// noteData sets the time of the copy's data. If neither image is primary, the original is the one that has been
+// demoted, or else the newer one.
 func (v *verdict) noteData(d observe.Direction) {
+	isDemoted := func(s *observe.Site) bool { return s.Image.NewestNonOrphan().IsOwnDemotion() }
+	hasCompleteCopy := d.There.HasCopy() && d.There.Image.DataTime(d.Here.Image) != nil
+	if isDemoted(d.Here) && hasCompleteCopy && !isDemoted(d.There) {
+		return
+	}
 	at := d.Here.Image.DataTime(d.There.Image)
 	if at == nil {
 		return
