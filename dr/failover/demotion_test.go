@@ -15,12 +15,12 @@ func demoteByHand(s *drtest.Site, name string) {
 	s.RBD("mirror image demote pool/%s", drtest.ImageOf(name))
 }
 
-// loseWestToo lets west run the application for three days. East then returns, and never hears from west.
+// loseWestToo lets west run the application for five hours. East then returns, and never hears from west.
 func loseWestToo(w *drtest.World) {
 	w.Disaster()
 	w.Command().Must(drtest.ForceWest)
 	w.West.Write("a", "newer")
-	time.Sleep(72 * time.Hour)
+	time.Sleep(5 * time.Hour)
 	w.West.IsDown.Store(true)
 	w.East.IsDown.Store(false)
 }
@@ -56,7 +56,7 @@ func TestDemotionByHandDoesNotHideOutdatedData(t *testing.T) {
 				accepting, question := w.Command().Accepting(volume.OutdatedDoubt), ""
 				accepting.Confirm = func(text string) error { question = text; return nil }
 				accepting.Must(drtest.ForceEast)
-				require.Contains(t, question, "You lose up to 4 days of writes")
+				require.Contains(t, question, "You lose up to 6 hours of writes")
 				record := volume.ParseFailoverRecord(
 					drtest.Get(w.East, drtest.VolumeNamed("a")).Annotations["rook-clusterset.io/forced-failover"])
 				require.True(t, record.WasOutdated)
@@ -81,7 +81,7 @@ func TestDemotionByHandDoesNotHideThatThePeerIsPrimary(t *testing.T) {
 func TestInterruptedPlannedFailoverIsTakenBackWithoutDoubt(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.WithProtected("a")
-		time.Sleep(72 * time.Hour)
+		time.Sleep(5 * time.Hour)
 		last, stopped := w.East.Write("a", "last"), time.Now()
 		w.KillAfter("east: mirror demote", drtest.ToWest)
 		require.NoError(t, w.Link.Cut(t.Context()))
@@ -98,7 +98,7 @@ func TestInterruptedPlannedFailoverIsTakenBackWithoutDoubt(t *testing.T) {
 func TestCopyOfADemotionHasNoExactTime(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		last := w.WithProtected("a").East.Write("a", "last")
-		time.Sleep(72 * time.Hour)
+		time.Sleep(5 * time.Hour)
 		demoteByHand(w.East, "a")
 		w.Await("both are demoted", func() bool { return w.West.Image("a").Report.State == rbd.BothDemoted })
 		s := w.Command().Status()["a"]
