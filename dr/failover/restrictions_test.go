@@ -13,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/status"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // driverMetadata is the metadata of an image that has the prefix of the driver.
@@ -143,7 +144,7 @@ func TestRestrictionsThatWereRemovedFromThePrimaryDoNotComeBackFromItsRecord(t *
 				restrict(w.West, unrestricted)
 				moveToEast(w)
 				w.Disaster()
-				w.Command().Must(drtest.ForceWest)
+				w.Command().Accepting(volume.OutdatedDoubt).Must(drtest.ForceWest)
 				requireRestricted(w.West, unrestricted)
 			})
 		})
