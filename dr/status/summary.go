@@ -73,6 +73,12 @@ func (report *Report) Summarize(view View, now time.Time) Summary {
 	}
 
 	s := Summary{Verdict: h.verdict, Next: h.next, Details: mergeFindings(all, view.IsVerbose)}
+	if splits := report.Splits(); len(splits) > 0 && !h.isDisaster {
+		s.Verdict[0] += " " + describeSplits(splits)
+		for _, split := range splits {
+			s.Details = append(s.Details, report.explainSplit(split, view.IsVerbose))
+		}
+	}
 	for _, note := range report.notes(view, h, now) {
 		s.Details = append(s.Details, advice.Text{Words: note})
 	}

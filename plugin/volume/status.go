@@ -90,6 +90,7 @@ type statusList struct {
 	output.List[status.Status]
 
 	Uncopied       []status.Uncopied    `json:"withoutCopy,omitempty"`
+	Split          []status.Split       `json:"splitNamespaces,omitempty"`
 	Rehearsals     []rehearse.Rehearsal `json:"rehearsals,omitempty"`
 	Journal        journal.Journal      `json:"journal,omitzero"`
 	Discarded      []status.Discarded   `json:"discarded,omitempty"`
@@ -142,7 +143,7 @@ func PrintStatus(w io.Writer, outputFlags *output.Flags, namespace string, repor
 		List: output.NewList("VolumeList", volumes), Rehearsals: report.Rehearsals, Unknown: report.Unknown,
 		Discarded: report.Discarded, OrphanedPoints: report.OrphanedPoints, Notes: report.Notes,
 		Rooms: report.Rooms, Exposures: report.Exposures, Uncopied: status.SumUpUncopied(volumes),
-		Journal: report.Journal,
+		Journal: report.Journal, Split: report.Splits(),
 	}
 	if _, err := outputFlags.Print(w, list, table, namespace == ""); err != nil {
 		return err
