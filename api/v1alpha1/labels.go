@@ -119,6 +119,9 @@ const (
 	// clusters, or that an admin has bound it again. If that PVC is deleted, it can come back at any time, so the
 	// standby stays reserved for it.
 	DeclaredAnnotation = "rook-clusterset.io/declared"
+	// SetAsideAnnotation on a PersistentVolume says that a failback has given the name of its PVC to another volume.
+	// volume prune only deletes such a volume if it is named.
+	SetAsideAnnotation = "rook-clusterset.io/set-aside"
 	// ReplacesAnnotation on a new PVC names a protected PersistentVolume whose place that PVC takes on purpose. Only
 	// admins set it.
 	ReplacesAnnotation = "rook-clusterset.io/replaces"

@@ -104,10 +104,17 @@ func isAlmostPruned(v *volume.Volume) bool {
 		v.From.IsMarkedReleased()
 }
 
-// choose skips a volume that isn't released, and refuses one that only looks released because it is shadowed.
+// choose skips a volume that isn't released, or that a failback has set aside and the user hasn't named. It refuses one
+// that only looks released because it is shadowed.
 func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if !v.From.HasPV() && !v.From.Image.Exists() {
 		v.Pair = v.Reversed()
+	}
+	if isSetAside := v.From.IsSetAside() || v.To.IsSetAside(); isSetAside && len(p.Names) == 0 {
+		v.MarkSkipped("a failback has given its name to another volume, and it can hold the only real data. To " +
+			"delete it, run the command with " + v.Arguments())
+		p.Progress(v, "skipped: %s", v.Conclusion)
+		return nil
 	}
 	lacksWritableImage := !v.From.Image.IsWritable() && !isAlmostPruned(v)
 	if lacksWritableImage || v.CheckNotSplit() != nil {

@@ -88,6 +88,7 @@ func (v *Volume) Unmark(ctx context.Context, write Writer) (Unmarked, error) {
 		v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation, v1alpha1.ReleasedAnnotation,
 		v1alpha1.PlannedDemotionAnnotation,
 		v1alpha1.SourceMetadataAnnotation, v1alpha1.UnusedAnnotation, v1alpha1.DeclaredAnnotation,
+		v1alpha1.SetAsideAnnotation,
 	} {
 		delete(pv.Annotations, key)
 	}

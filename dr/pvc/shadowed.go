@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -194,7 +195,7 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 			err = v.WritePV(ctx, write, nil)
 		}
 	case rival != nil && rival.UID == current.UID && rival.Spec.VolumeName != "":
-		err = v.deleteRivalClaim(ctx, write, current)
+		err = v.deleteRetaining(ctx, write, current, nil)
 	default:
 		return obstacle.Refuse("the PVC in %s was created again, and didn't bind to PersistentVolume %s. Check that "+
 			"its manifest has the size and the StorageClass of that volume, and run this command again",
@@ -206,9 +207,22 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 	return obstacle.Pending("its PVC in %s isn't bound to PersistentVolume %s yet", v.Cluster.Name, v.PV.Name)
 }
 
-// deleteRivalClaim deletes the PVC of another volume. It first sets the reclaim policy of that volume to Retain, so
-// that its data is kept.
-func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *corev1.PersistentVolumeClaim) error {
+// SetAside deletes the volume's PVC, so that another volume can have the name. The PersistentVolume first gets the
+// reclaim policy Retain and SetAsideAnnotation.
+func (v *Volume) SetAside(ctx context.Context, write Writer) error {
+	return v.deleteRetaining(ctx, write, v.Claim, map[string]string{v1alpha1.SetAsideAnnotation: "true"})
+}
+
+// IsSetAside returns whether the volume has lost its PVC through SetAside, and hasn't got one since.
+func (v *Volume) IsSetAside() bool {
+	return v.PV != nil && v.PV.Annotations[v1alpha1.SetAsideAnnotation] != "" && v.Binding() != Claimed
+}
+
+// deleteRetaining deletes a PVC. It first gives the PersistentVolume of that PVC the annotations and the reclaim policy
+// Retain, so that its data is kept.
+func (v *Volume) deleteRetaining(
+	ctx context.Context, write Writer, other *corev1.PersistentVolumeClaim, annotations map[string]string,
+) error {
 	pv := &corev1.PersistentVolume{}
 	err := v.Cluster.Client.Get(ctx, client.ObjectKey{Name: other.Spec.VolumeName}, pv)
 	if client.IgnoreNotFound(err) != nil {
@@ -216,6 +230,9 @@ func (v *Volume) deleteRivalClaim(ctx context.Context, write Writer, other *core
 	}
 	before := pv.DeepCopy()
 	pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
+	for key, value := range annotations {
+		metav1.SetMetaDataAnnotation(&pv.ObjectMeta, key, value)
+	}
 	// Otherwise, a protected volume would count as shadowed by the PVC that replaces its own.
 	delete(pv.Annotations, v1alpha1.UnusedAnnotation)
 	if ref := pv.Spec.ClaimRef; refersTo(pv, other) && ref.UID == "" {

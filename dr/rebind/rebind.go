@@ -210,7 +210,9 @@ func (b binder) reserve(ctx context.Context, s *volume.Side) error {
 		b.WarnOf(s, "the other cluster may still take it for released, and give the PVC to another volume in a "+
 			"disaster. Unless the volume agent runs, run volume protect for the PVC next")
 	}
-	annotations := map[string]string{v1alpha1.UnusedAnnotation: "true", v1alpha1.ReleasedAnnotation: ""}
+	annotations := map[string]string{
+		v1alpha1.UnusedAnnotation: "true", v1alpha1.ReleasedAnnotation: "", v1alpha1.SetAsideAnnotation: "",
+	}
 	isContestedCopy := s.Rival() != nil && !s.Image.IsPrimary()
 	if isContestedCopy || s.Binding() == pvc.Shadowed {
 		// Something has deployed a PVC of this name, and may do so again, so the standby PVC has to stay.

@@ -24,6 +24,7 @@ func pruneCommand() *cobra.Command {
 			"rbd_mirroring_delete_delay has passed. The command needs both clusters, and refuses a volume that is " +
 			"in a split-brain, that a client has open, that still has VolumeSnapshots, or that has a recovery " +
 			"point in use.\n" +
+			"A volume whose name a failback has given to another one is only deleted if you name it.\n" +
 			"If a PVC seems to have been deleted by mistake, the command asks a separate question. --yes doesn't " +
 			"answer that, but --accept=deleted-by-mistake does.",
 		Example: "  " + output.Program + " volume prune east west -n shop --all",
