@@ -9,7 +9,10 @@
 // forced failover in package resync.
 package failover
 
-import "github.com/rook-clusterset/rook-clusterset/dr/state"
+import (
+	"github.com/rook-clusterset/rook-clusterset/dr/state"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
+)
 
 // Options are the user's choices for a failover. A forced failover only uses the first two, and a planned one doesn't
 // use Wish.
@@ -24,4 +27,6 @@ type Options struct {
 	WaitsForStop bool
 	// MaxRate limits the bytes per second that each cluster reads while the application runs. Zero means no limit.
 	MaxRate int64
+	// Check lets a failback refuse any selected volume, protected or not, before the first demotion. It can be nil.
+	Check func(*volume.Volume) error
 }
