@@ -18,8 +18,8 @@ func Planned(from, to string) Hook {
 			return advice.Say("%s was already the primary cluster of %s. The cluster that takes over comes second, "+
 				"so if that should be %s, run: %s", to, s.Volumes, from, back)
 		}
-		return advice.Say("%s has taken over %s, and you can start the applications there. To move back later, stop "+
-			"them and run: %s", to, s.Volumes, back)
+		return advice.Say("%s has taken over %s. %s To move back later, stop the applications and run: %s", to,
+			s.Volumes, s.ifReady(to, "You can start the applications there."), back)
 	}
 }
 
@@ -30,9 +30,11 @@ func Forced(lost, survivor string) Hook {
 			return advice.Say("%s was already the primary cluster of %s. To see what is left to do, run: %s", survivor,
 				s.Volumes, s.command("status", lost, survivor))
 		}
-		return advice.Say("%s has taken over %s. Start the applications there, check their data, and send your users "+
-			"to %s. Nothing is mirrored until you fail back. When %s has returned, stop the applications in %s and "+
-			"run: %s", survivor, s.Volumes, survivor, lost, lost, s.command("failback", lost, survivor))
+		next := s.ifReady(survivor,
+			"Start the applications there, check their data, and send your users to "+survivor+".")
+		return advice.Say("%s has taken over %s. %s Nothing is mirrored until you fail back. When %s has returned, "+
+			"stop the applications in %s and run: %s", survivor, s.Volumes, next, lost, lost,
+			s.command("failback", lost, survivor))
 	}
 }
 
@@ -40,17 +42,17 @@ func Forced(lost, survivor string) Hook {
 // where each volume was primary.
 func ForcedAsOf(from, to string) Hook {
 	return func(s Success) advice.Text {
-		return advice.Say("%s has the earlier data of %s, and you can start the applications there. To see whether "+
-			"%s needs a resync, run: %s", to, s.Volumes, from, s.command("status", from, to))
+		return advice.Say("%s has the earlier data of %s. %s To see whether %s needs a resync, run: %s", to, s.Volumes,
+			s.ifReady(to, "You can start the applications there."), from, s.command("status", from, to))
 	}
 }
 
 // Failback is the Hook of volume failback.
 func Failback(returned, survivor string) Hook {
 	return func(s Success) advice.Text {
-		return advice.Say("%s has %s back, and mirrors to %s again. Start the applications in %s, and send your "+
-			"users there. To check the copies, run: %s", returned, s.Volumes, survivor, returned,
-			s.command("status", returned, survivor))
+		next := s.ifReady(returned, "Start the applications in "+returned+", and send your users there.")
+		return advice.Say("%s has %s back, and mirrors to %s again. %s To check the copies, run: %s", returned,
+			s.Volumes, survivor, next, s.command("status", returned, survivor))
 	}
 }
 

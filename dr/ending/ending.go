@@ -3,6 +3,7 @@
 package ending
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
@@ -21,6 +22,21 @@ type Success struct {
 	HasChanged bool
 
 	selection []string
+	unready   []string
+}
+
+// ifReady returns the sentences that let the user start the applications in a cluster. If a namespace isn't ready
+// there, it returns a sentence that says so instead.
+func (s Success) ifReady(cluster, start string) string {
+	switch len(s.unready) {
+	case 0:
+		return start
+	case 1:
+		return fmt.Sprintf("Namespace %s isn't ready in %s, so don't start its applications there yet.", s.unready[0],
+			cluster)
+	}
+	return fmt.Sprintf("These namespaces aren't ready in %s, so don't start their applications there yet: %s.",
+		cluster, volume.ListClaims(s.unready, false))
 }
 
 // command returns another volume command for the same selection.
@@ -44,8 +60,10 @@ func Of(o run.Options, report run.Report, hook Hook) advice.Text {
 		parts = append(parts, advice.Say("Nothing has changed."))
 	}
 	if succeeded > 0 && hook != nil {
-		parts = append(parts,
-			hook(Success{Volumes: volume.Count(succeeded), HasChanged: report.HasWritten, selection: o.Arguments()}))
+		parts = append(parts, hook(Success{
+			Volumes: volume.Count(succeeded), HasChanged: report.HasWritten, selection: o.Arguments(),
+			unready: report.Unready,
+		}))
 	}
 	if hasFailed && report.HasWritten {
 		parts = append(parts,

@@ -1,155 +1,241 @@
-// Package failback ends a disaster, for volume failback. It only decides which volumes are concerned, and whether the
-// records show which cluster is outdated. Packages resync and failover do all the work.
+// Package failback ends a disaster, for volume failback. It decides which volumes are concerned, whether the records
+// show which cluster is outdated, and which volume gets the name of a PVC. Packages resync, protect and failover do all
+// the other work.
 package failback
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/journal"
-	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/resync"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
-// Run replaces the volumes in the cluster that has returned with copies from the one that took them over, and then
-// moves them back with a planned failover that waits for the application to stop. It can be repeated after an
-// interruption, like both of those.
+// A failback consists of several runs. The application keeps running in the survivor until the last one asks for its
+// stop, and each of them continues after an interruption:
+//
+//	plan            Only reads (plan.go).
+//	resync          Replaces the images that the survivor's records say it has taken over.
+//	free the names  Plans again, because a resync can take hours, and sets aside the volumes that have the name of a
+//	                PVC which is coming back (names.go).
+//	protect         Copies the PVCs that those namespaces have got in the survivor.
+//	failover        Moves the old and the new volumes together.
+//
+// Only the records of the old volumes show that a namespace is taken over, and the failover removes each of them just
+// before the promotion. By then, it has demoted all volumes, so the next run finishes with the new ones too. For the
+// same reason, a namespace stays in the survivor as a whole if one of its volumes can't leave.
+
+// Run brings the namespaces that the survivor has taken over back to the cluster that has returned, with a planned
+// failover that waits for the application to stop.
 func Run(ctx context.Context, o run.Options, returned, survivor volume.Cluster, choices failover.Options) run.Report {
 	defer journal.Begin(ctx, &o, records.FailbackKind, survivor.Name, returned.Name)()
-	var needs map[need][]string
-	sorted := o.Run(ctx, func(ctx context.Context, r *run.Runner) (err error) {
-		needs, err = sortVolumes(ctx, r, returned, survivor)
+	f := &failback{Options: o, returned: returned, survivor: survivor, held: map[string][]string{}}
+	if f.prepare(ctx) {
+		f.move(ctx, choices)
+	}
+	for _, namespace := range slices.Sorted(maps.Keys(f.held)) {
+		f.report.Errors = append(f.report.Errors, obstacle.Refuse("namespace %s stays in %s as a whole, so keep its "+
+			"applications running there. These PVCs can't move yet: %s. Deal with their errors and run the command "+
+			"again or, %s", namespace, survivor.Name, volume.ListClaims(f.held[namespace], o.Verbose),
+			volume.OptOutAdvice))
+		f.report.Unready = append(f.report.Unready, namespace)
+	}
+	slices.Sort(f.report.Unready)
+	f.report.Unready = slices.Compact(f.report.Unready)
+	return f.report
+}
+
+type failback struct {
+	run.Options
+
+	returned, survivor volume.Cluster
+	plan               *plan
+	// held has the PVCs that keep their namespace in the survivor, by that namespace.
+	held map[string][]string
+	// isPrepared is true if the volumes have needed anything but the move, whether or not this is a dry run.
+	isPrepared bool
+	report     run.Report
+}
+
+// prepare gives the returned cluster a copy and a free name for each volume. It returns whether the move can follow.
+func (f *failback) prepare(ctx context.Context) bool {
+	planned := f.Run(ctx, func(ctx context.Context, r *run.Runner) (err error) {
+		if f.plan, err = readPlan(ctx, r, f.returned, f.survivor); err != nil {
+			return err
+		}
+		return f.plan.explain(r)
+	})
+	if f.addPrelude(planned); planned.Err() != nil {
+		return false
+	}
+	if len(f.plan.takenOver) == 0 {
+		return true
+	}
+	if !f.resync(ctx) || !f.freeNames(ctx) || !f.protect(ctx) {
+		return false
+	}
+	// The failover would refuse what a dry run has left undone.
+	return !f.DryRun || !f.isPrepared
+}
+
+// prelude returns the options for a run that prepares some of the volumes.
+func (f *failback) prelude(only func(*volume.Volume) bool) run.Options {
+	o := f.Options
+	o.Only, o.IsPrelude = only, true
+	return o
+}
+
+func (f *failback) resync(ctx context.Context) bool {
+	isOutdated := func(v *volume.Volume) bool { return f.plan.needOf(v) == newCopy }
+	if !slices.ContainsFunc(f.plan.volumes, isOutdated) {
+		return true
+	}
+	o := f.prelude(isOutdated)
+	// The records have been read without the lock. If they have changed since, nobody may accept that doubt.
+	o.Ask = func(string) (bool, error) { return false, errors.ErrUnsupported }
+	report := resync.Run(ctx, o, f.survivor, f.returned, false)
+	f.isPrepared = true
+	f.addPrelude(report)
+	return report.Err() == nil
+}
+
+func (f *failback) freeNames(ctx context.Context) bool {
+	isPlanned := false
+	report := f.Run(ctx, func(ctx context.Context, r *run.Runner) error {
+		p, err := readPlan(ctx, r, f.returned, f.survivor)
+		if err != nil {
+			return err
+		}
+		f.plan, isPlanned = p, true
+		r.Volumes = volume.Filter(p.volumes, func(v *volume.Volume) bool { return p.needOf(v) != nothing })
+		conflicts, err := p.findConflicts(ctx)
+		if err == nil && len(conflicts) > 0 {
+			f.isPrepared = true
+			setAside(ctx, r, conflicts)
+		}
 		return err
 	})
-	if sorted.Err() != nil {
-		return sorted
-	}
+	return f.holdFailed(report) && isPlanned
+}
 
-	var resynced run.Report
-	if len(needs[newCopy]) > 0 {
-		first := o
-		first.Except, first.IsPrelude = slices.Concat(needs[nothing], needs[move]), true
-		// The records have been read without the lock. If they have changed since, nobody may accept that doubt.
-		first.Ask = func(string) (bool, error) { return false, errors.ErrUnsupported }
-		resynced = resync.Run(ctx, first, survivor, returned, false)
-		// The failover would refuse the split-brain that a dry run has left.
-		if resynced.Err() != nil || o.DryRun {
-			return merge(sorted, resynced)
+func (f *failback) protect(ctx context.Context) bool {
+	lacking := volume.Filter(f.plan.volumes, func(v *volume.Volume) bool {
+		// In a dry run, the other volume still has the name.
+		isBlocked := f.isHeld(v) || f.DryRun && len(v.Doubts) > 0
+		return f.plan.needOf(v) == firstCopy && !isBlocked
+	})
+	if len(lacking) == 0 {
+		return true
+	}
+	// If a PVC was deleted and created again in the survivor, the standby of its predecessor has to give up the name.
+	isConcerned := func(v *volume.Volume) bool {
+		hasName := slices.ContainsFunc(lacking, func(other *volume.Volume) bool { return other.Key == v.Key })
+		return hasName && f.plan.leavesSurvivor(v)
+	}
+	f.isPrepared = true
+	return f.holdFailed(protect.Run(ctx, f.prelude(isConcerned), f.survivor, f.returned, protect.Options{}))
+}
+
+// holdFailed keeps the namespace of each volume that a prelude has failed for in the survivor. It returns whether the
+// other namespaces can go on.
+func (f *failback) holdFailed(report run.Report) bool {
+	f.addPrelude(report)
+	for _, result := range report.Results {
+		if result.Outcome == run.Refused && !slices.Contains(f.held[result.Namespace], result.Claim) {
+			f.held[result.Namespace] = append(f.held[result.Namespace], result.Claim)
 		}
+	}
+	hasFailed := slices.ContainsFunc(report.Results, func(r run.Result) bool { return r.Outcome == run.Failed })
+	return !hasFailed && len(report.Errors) == 0 && !report.HasExplained
+}
+
+func (f *failback) isHeld(v *volume.Volume) bool { return len(f.held[v.Key.Namespace]) > 0 }
+
+// isMoving also decides about volumes that have appeared since the plan.
+func (f *failback) isMoving(v *volume.Volume) bool {
+	switch {
+	case v.To.IsSetAside():
+		return false
+	case f.isHeld(v):
+		// A volume that has been demoted can't stay.
+		return f.plan.needOf(v) == promotion
+	}
+	return f.plan.namespaces.Has(v.Key.Namespace) && !f.plan.stays(v)
+}
+
+func (f *failback) move(ctx context.Context, choices failover.Options) {
+	comesBack := func(v *volume.Volume) bool { return f.plan.needOf(v) != nothing && f.isMoving(v) }
+	if !slices.ContainsFunc(f.plan.volumes, comesBack) {
+		return
+	}
+	o := f.Options
+	o.Only, choices.WaitsForStop = f.isMoving, true
+	choices.Check = func(v *volume.Volume) error {
+		if f.plan.takenOver.Has(v.Key.Namespace) && canGetFirstCopy(v) {
+			return obstacle.Refuse("it was created in %s during the failback, and has no copy yet. To bring it back "+
+				"with its namespace, run the command again", f.survivor.Name)
+		}
+		return nil
+	}
+	if f.isPrepared {
 		o.Confirm = func(question string) error {
-			if first.Confirm(question) != nil {
+			if f.Confirm(question) != nil {
 				// The usual error would say that nothing was changed.
 				return fmt.Errorf("%s has its new copies, but the volumes stay in %s, because you haven't confirmed "+
-					"the move", returned.Name, survivor.Name)
+					"the move", f.returned.Name, f.survivor.Name)
 			}
 			return nil
 		}
 	}
-	o.Except, choices.WaitsForStop = needs[nothing], true
-	return merge(sorted, resynced, failover.Planned(ctx, o, survivor, returned, choices))
+	f.add(failover.Planned(ctx, o, f.survivor, f.returned, choices))
 }
 
-// need is what is left to do for a volume.
-type need int
+// addPrelude is add for a run after which no volume is back yet, so that none counts as a success of the failback.
+func (f *failback) addPrelude(report run.Report) {
+	report.Results = slices.Clone(report.Results)
+	for i, result := range report.Results {
+		if result.Outcome == run.Succeeded {
+			report.Results[i].Outcome = run.Stopped
+		}
+	}
+	f.add(report)
+}
 
-const (
-	// nothing is for a volume that no forced failover has moved.
-	nothing need = iota
-	// newCopy is followed by move.
-	newCopy
-	move
-)
-
-// sortVolumes returns POOL/NAME for the selected volumes by what they need. It refuses all of them if it refuses one.
-func sortVolumes(ctx context.Context, r *run.Runner, returned, survivor volume.Cluster) (map[need][]string, error) {
-	volumes, err := run.FindPairs(ctx, r, survivor, returned, "", volume.IsProtected)
-	if err == nil {
-		err = volume.ForEach(volumes, func(v *volume.Volume) error {
-			return errors.Join(observe.ReadImage(ctx, v.From), observe.ReadImage(ctx, v.To))
+// add merges the report of a run into that of the failback. The newest result of a volume counts, unless an earlier one
+// has an error or was all that a dry run could do. It gets the notes of the earlier ones.
+func (f *failback) add(report run.Report) {
+	all := &f.report
+	all.Notes, all.Errors = append(all.Notes, report.Notes...), append(all.Errors, report.Errors...)
+	all.HasWritten, all.HasExplained = all.HasWritten || report.HasWritten, report.HasExplained
+	all.Unready = append(all.Unready, report.Unready...)
+	for _, result := range report.Results {
+		i := slices.IndexFunc(all.Results, func(earlier run.Result) bool {
+			return earlier.Namespace == result.Namespace && earlier.Claim == result.Claim &&
+				earlier.Image == result.Image
 		})
-	}
-	if err != nil {
-		return nil, err
-	}
-	r.BeginDigest(len(volumes))
-	needs := map[need][]string{}
-	var errs []error
-	for _, v := range volumes {
-		needed, err := decide(r, v.Pair)
-		needs[needed], errs = append(needs[needed], v.ImageSpec()), append(errs, volume.FailureOf(v, err))
-		if err == nil && needed == nothing {
-			r.Skip(v, "no forced failover has moved it to %s. To move it to %s, run volume failover", survivor.Name,
-				returned.Name)
+		if i < 0 {
+			all.Results = append(all.Results, result)
+			continue
 		}
-	}
-	if err := errors.Join(errs...); err != nil || len(needs[nothing]) < len(volumes) {
-		return needs, err
-	}
-	return nil, advice.Error{
-		Err:     obstacle.Refuse("none of the volumes needs a failback. To move them to %s, run", returned.Name),
-		Command: r.Recommend("failover", survivor.Name, returned.Name),
-	}
-}
-
-// decide goes by the record that each cluster has of its own image. The side From is in the survivor.
-func decide(r *run.Runner, p volume.Pair) (need, error) {
-	survivor, returned := p.From.Cluster.Name, p.To.Cluster.Name
-	tookOver := func(s *volume.Side) bool { return s.LastForcedFailover() != nil && s.Image.IsPrimary() }
-	choose := func(text string) error {
-		return advice.Error{
-			Err: obstacle.Refuse("%s, so you have to choose which version to keep with volume resync --discard. "+
-				"This keeps the one in %s", text, survivor),
-			Command: r.RecommendResync(returned, survivor),
+		earlier := all.Results[i]
+		hasError := earlier.Outcome == run.Refused || earlier.Outcome == run.Failed
+		if !hasError && (earlier.Outcome != run.Planned || result.Outcome != run.Stopped) {
+			all.Results[i] = result
 		}
+		all.Results[i].Notes = slices.Concat(earlier.Notes, result.Notes)
+		all.Results[i].Doubts = slices.Concat(earlier.Doubts, result.Doubts)
 	}
-	// A resync demotes the image that it discards, which has its record until Ceph has replaced it.
-	hasOwnRecord := p.To.LastForcedFailover() != nil && p.HasDiverged() && p.To.DiscardedImageID() == ""
-	switch {
-	case tookOver(p.From) && hasOwnRecord:
-		return nothing, choose("both clusters have taken it over by force")
-	case tookOver(p.From):
-		return newCopy, nil
-	case tookOver(p.To):
-		return nothing, advice.Error{
-			Err: obstacle.Refuse("it is %[1]s that took it over by force, and a failback takes the same two contexts "+
-				"as the forced failover did. To move it back to %[2]s, run", returned, survivor),
-			Command: r.Recommend("failback", survivor, returned),
-		}
-	case p.From.Image.IsPrimary() && p.HasDiverged():
-		return nothing, choose("both clusters have changed it, and " + survivor + " has no record that it took over")
-	case p.From.Image.IsPrimary():
-		return nothing, nil
-	}
-	// The failover has begun, or has ended.
-	return move, nil
-}
-
-// merge returns the last report, with the notes of the earlier ones, and their results for the volumes that it lacks.
-func merge(reports ...run.Report) run.Report {
-	var merged run.Report
-	for _, report := range reports {
-		merged.Notes, merged.Errors = append(merged.Notes, report.Notes...), append(merged.Errors, report.Errors...)
-		merged.HasWritten, merged.HasExplained = merged.HasWritten || report.HasWritten, report.HasExplained
-		for _, result := range report.Results {
-			i := slices.IndexFunc(merged.Results, func(earlier run.Result) bool {
-				return earlier.Namespace == result.Namespace && earlier.Claim == result.Claim &&
-					earlier.Image == result.Image
-			})
-			if i < 0 {
-				merged.Results = append(merged.Results, result)
-				continue
-			}
-			result.Notes = slices.Concat(merged.Results[i].Notes, result.Notes)
-			merged.Results[i] = result
-		}
-	}
-	return merged
+	slices.SortStableFunc(all.Results, func(a, b run.Result) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Claim, b.Claim))
+	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/failback"
-	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -115,7 +114,7 @@ func TestFailbackOnlyDiscardsTheFirstClusterIfTheSecondOneTookOver(t *testing.T)
 	}
 }
 
-func TestFailbackLeavesAVolumeInWestThatRanThereBefore(t *testing.T) {
+func TestFailbackMovesAVolumeThatRanInWestBeforeWithItsNamespace(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.WithProtected("a", "b").Command("b").Must(drtest.ToWest)
 		w.Disaster()
@@ -126,11 +125,10 @@ func TestFailbackLeavesAVolumeInWestThatRanThereBefore(t *testing.T) {
 		require.Contains(t, dry.Must(drtest.FailBack), "would request a resync")
 		require.Zero(t, dry.Writes)
 
-		c := w.Command()
-		c.Must(drtest.FailBack)
+		want, copyID := w.West.Write("b", "in west"), w.East.Image("b").ID
+		w.Command().Must(drtest.FailBack)
 		require.True(t, w.East.IsMountable("a"))
-		require.True(t, w.West.IsMountable("b"))
-		require.Equal(t, run.Succeeded, c.Report.Results[0].Outcome)
-		require.Equal(t, run.Skipped, c.Report.Results[1].Outcome)
+		w.East.RequireUsable("b", want)
+		require.Equal(t, copyID, w.East.Image("b").ID, "only what west has taken over is discarded")
 	})
 }

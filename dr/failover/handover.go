@@ -20,13 +20,18 @@ import (
 type handover struct {
 	*run.Runner
 
+	// source and target are the clusters that the volumes leave and go to.
+	source, target *volume.Inventory
+	// rest has the result of findRest, once search has run.
+	search sync.Once
+	rest   map[string][]*volume.Volume
+
 	mu sync.Mutex
 	// selected and ready have the volumes of each namespace that the failover should move, and that it has moved.
 	selected map[string][]*volume.Volume
 	ready    map[string][]*volume.Side
-	// unnamed are the namespaces that are ready in cluster, and that flush will name together.
+	// unnamed are the namespaces that are ready, and that flush will name together.
 	unnamed  []string
-	cluster  string
 	hasNamed bool
 }
 
@@ -40,7 +45,10 @@ const (
 // newHandover has to be called between two steps, when the volumes that stay behind are known. A volume that has been
 // refused keeps its namespace from being ready.
 func newHandover(r *run.Runner) *handover {
-	h := &handover{Runner: r, selected: map[string][]*volume.Volume{}, ready: map[string][]*volume.Side{}}
+	h := &handover{
+		Runner: r, source: r.Volumes[0].From.Cluster, target: r.Volumes[0].To.Cluster,
+		selected: map[string][]*volume.Volume{}, ready: map[string][]*volume.Side{},
+	}
 	for _, v := range r.Volumes {
 		if v.IsActive() || len(v.Errors) > 0 {
 			h.selected[v.Key.Namespace] = append(h.selected[v.Key.Namespace], v)
@@ -57,10 +65,7 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 	h.ready[namespace] = append(h.ready[namespace], s)
 	ready := h.ready[namespace]
 	h.mu.Unlock()
-	missing := volume.Filter(h.selected[namespace], func(v *volume.Volume) bool {
-		return !slices.ContainsFunc(ready, func(other *volume.Side) bool { return other.Owner == v })
-	})
-
+	missing := slices.Concat(h.unfinished(namespace, ready), h.restOf(ctx, namespace))
 	if len(missing) == 0 {
 		h.announce(namespace, ready)
 	}
@@ -76,9 +81,16 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 	}
 }
 
+// unfinished returns the selected volumes of a namespace that aren't among the ready ones.
+func (h *handover) unfinished(namespace string, ready []*volume.Side) []*volume.Volume {
+	return volume.Filter(h.selected[namespace], func(v *volume.Volume) bool {
+		return !slices.ContainsFunc(ready, func(other *volume.Side) bool { return other.Owner == v })
+	})
+}
+
 // announce says that a namespace is ready. If brief output has many of them, only the first gets a line of its own.
 func (h *handover) announce(namespace string, ready []*volume.Side) {
-	cluster := ready[0].Cluster.Name
+	cluster := h.target.Name
 	text := fmt.Sprintf("Namespace %s is ready in %s: %s can be mounted.", namespace, cluster, ready[0].Owner.Key.Name)
 	if len(ready) > 1 {
 		text = fmt.Sprintf("Namespace %s is ready in %s: its %d volumes can be mounted.", namespace, cluster,
@@ -95,12 +107,12 @@ func (h *handover) announce(namespace string, ready []*volume.Side) {
 		h.Print(text)
 		return
 	}
-	if h.unnamed, h.cluster = append(h.unnamed, namespace), cluster; len(h.unnamed) == 1 {
+	if h.unnamed = append(h.unnamed, namespace); len(h.unnamed) == 1 {
 		time.AfterFunc(readyDelay, h.flush)
 	}
 }
 
-// flush names the namespaces that announce has kept back. It has to be called after the last volume.
+// flush names the namespaces that announce has kept back.
 func (h *handover) flush() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -108,9 +120,9 @@ func (h *handover) flush() {
 	switch names := strings.Join(h.unnamed, ", "); len(h.unnamed) {
 	case 0:
 	case 1:
-		h.Print(fmt.Sprintf("Namespace %s is ready in %s.", names, h.cluster))
+		h.Print(fmt.Sprintf("Namespace %s is ready in %s.", names, h.target.Name))
 	default:
-		h.Print(fmt.Sprintf("These namespaces are ready in %s: %s.", h.cluster, names))
+		h.Print(fmt.Sprintf("These namespaces are ready in %s: %s.", h.target.Name, names))
 	}
 	h.unnamed = nil
 }

@@ -155,12 +155,13 @@ func (f *plannedFailover) failOver(ctx context.Context, moves []*move) {
 		return
 	}
 	f.handover = newHandover(f.Runner)
-	defer f.handover.flush()
+	defer f.handover.conclude(ctx, f.handover.adviseMove)
 	course.Finish(ctx, []run.Step[*move]{
 		{Name: "promote", Each: f.promote, IsIndependent: true},
 		{Name: "prepare for pods", Each: f.handToPods, NeedsWrites: true, IsIndependent: true},
 		{Name: "schedule snapshots", Each: f.schedule, IsIndependent: true},
 	})
+	f.forgetTakeoverOfStaying(ctx)
 }
 
 // checkingSteps lock the volumes, and settle which of them move.
@@ -236,6 +237,9 @@ func (f *plannedFailover) findMoves(
 ) ([]*move, error) {
 	volumes, err := run.FindPairs(ctx, f.Runner, from, to, "", volume.IsProtected)
 	risk.WarnOfPartialGroups(ctx, f.Runner, volume.Destinations(volumes))
+	if f.choices.Check != nil && err == nil {
+		err = volume.ForEach(f.Volumes, f.choices.Check)
+	}
 	var moves []*move
 	for _, v := range volumes {
 		m := &move{Task: &verify.Task{Volume: v}}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/change"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -94,4 +95,20 @@ func checkNameFree(m *move) error {
 func (f *plannedFailover) retireStaying(ctx context.Context, _ []*move) error {
 	primaryInSource := volume.Filter(f.staying, func(v *volume.Volume) bool { return v.From.Image.IsPrimary() })
 	return change.Retire(ctx, f.Runner, primaryInSource)
+}
+
+// forgetTakeoverOfStaying removes the record of a forced failover from the released volumes that stay, once the others
+// have moved. Each later failback would otherwise conclude from it that their namespace is still taken over.
+func (f *plannedFailover) forgetTakeoverOfStaying(ctx context.Context) {
+	if f.Report().Err() != nil {
+		return
+	}
+	for _, v := range f.staying {
+		if !v.From.Image.IsPrimary() || v.CheckAgreement() != nil {
+			continue
+		}
+		if err := change.RemoveAnnotation(ctx, f.Runner, v.From, v1alpha1.ForcedFailoverAnnotation); err != nil {
+			f.WarnOf(v, "it still has the record of a forced failover: %v", err)
+		}
+	}
 }

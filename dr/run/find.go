@@ -3,11 +3,13 @@ package run
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -46,9 +48,6 @@ func FindPairs(
 	if err := CheckNames(r, found, accepts); err != nil {
 		return nil, err
 	}
-	isLeftOut := func(v *volume.Volume) bool { return slices.Contains(r.Except, v.ImageSpec()) }
-	found, accepted = slices.DeleteFunc(found, isLeftOut), slices.DeleteFunc(accepted, isLeftOut)
-	r.Volumes = found
 	var errs []error
 	for _, v := range found {
 		switch {
@@ -77,5 +76,27 @@ func ReadInventories(ctx context.Context, r *Runner, a, b volume.Cluster) (first
 // Find is observe.Find for the selection of a command. The volumes become those of the command's report.
 func Find(ctx context.Context, r *Runner, from, to *volume.Inventory) []*volume.Volume {
 	r.Volumes = observe.Find(ctx, r.Selection, from, to)
+	if r.Only != nil {
+		// A volume about which Ceph couldn't be asked has to fail the command.
+		r.Volumes = volume.Filter(r.Volumes,
+			func(v *volume.Volume) bool { return v.Protection == volume.Undecided || r.Only(v) })
+	}
 	return r.Volumes
+}
+
+// FindOthers returns the volumes that Find has left out, although they are in the selected namespace, or in any if all
+// are selected. They don't become a part of the report.
+func FindOthers(ctx context.Context, r *Runner, from, to *volume.Inventory) []*volume.Volume {
+	hasSelector := r.Labels != nil && !r.Labels.Empty()
+	if len(r.Names) == 0 && !hasSelector && r.Only == nil {
+		return nil
+	}
+	type identity struct{ namespace, claim, image string }
+	identify := func(v *volume.Volume) identity { return identity{v.Key.Namespace, v.Key.Name, v.ImageSpec()} }
+	found := sets.New[identity]()
+	for _, v := range r.Volumes {
+		found.Insert(identify(v))
+	}
+	return volume.Filter(observe.Find(ctx, pvc.Selection{Namespace: r.Namespace}, from, to),
+		func(v *volume.Volume) bool { return !found.Has(identify(v)) })
 }

@@ -39,6 +39,9 @@ func (r *Runner) IsNamed(v *volume.Volume) bool {
 
 // CheckNames returns a refusal for each name on the command line that doesn't match a volume which the command accepts.
 func CheckNames(r *Runner, found []*volume.Volume, accepts func(*volume.Volume) bool) error {
+	if r.Only != nil {
+		return nil
+	}
 	var errs []error
 	for _, name := range r.Names {
 		named := volume.Filter(found, func(v *volume.Volume) bool { return v.IsCalled(name) })

@@ -72,6 +72,8 @@ type Report struct {
 	HasWritten bool
 	// HasExplained is true if the command has already told the user how to finish it.
 	HasExplained bool
+	// Unready are the namespaces in which a failover has left protected PVCs that pods can't mount, in ascending order.
+	Unready []string
 }
 
 // Err returns all errors of the command and its volumes, or nil if there are none.
@@ -137,7 +139,10 @@ func resultOf(v *volume.Volume, isDryRun bool) Result {
 
 // Report returns the results so far.
 func (r *Runner) Report() Report {
-	report := Report{Notes: r.notes, Errors: r.errs, HasWritten: r.hasSentWrite.Load(), HasExplained: r.hasExplained}
+	report := Report{
+		Notes: r.notes, Errors: r.errs, HasWritten: r.hasSentWrite.Load(), HasExplained: r.hasExplained,
+		Unready: r.Unready,
+	}
 	for _, v := range r.Volumes {
 		report.Results = append(report.Results, resultOf(v, r.DryRun))
 	}

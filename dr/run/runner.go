@@ -26,6 +26,8 @@ type Runner struct {
 	notes   []string
 	notesMu sync.Mutex
 	errs    []error
+	// Unready are the namespaces whose applications mustn't be started after this command.
+	Unready []string
 	// digest is nil unless messages are being kept back, and withheld are the warnings that a digest has left out.
 	digest   *digest
 	withheld []advice.Warning
@@ -148,9 +150,9 @@ func (r *Runner) ForLongRequest(ctx context.Context) context.Context {
 type Options struct {
 	pvc.Selection
 
-	// Except has POOL/NAME for selected volumes that FindPairs leaves out without a word. It is for a command that
-	// consists of others, and has already dealt with those volumes.
-	Except []string
+	// Only narrows the selection without a word, unless it is nil. It is for a command that consists of others, and has
+	// already checked the names and dealt with the remaining volumes.
+	Only func(*volume.Volume) bool
 	// DryRun runs the checks and prints the writes without making them.
 	DryRun bool
 	// Verbose shows the progress of each volume, even if there are many.

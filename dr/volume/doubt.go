@@ -27,6 +27,9 @@ const (
 	NewerDataDoubt DoubtKind = "newer-data"
 	// DeletedByMistakeDoubt means that the application may still need a volume whose PVC is gone.
 	DeletedByMistakeDoubt DoubtKind = "deleted-by-mistake"
+	// NameTakenDoubt means that a failback would take the name of a PVC from another volume, which can hold the only
+	// real data.
+	NameTakenDoubt DoubtKind = "name-taken"
 	// NotIsolatedDoubt means that the application of a rehearsal could connect to the outside from its namespace.
 	NotIsolatedDoubt DoubtKind = "not-isolated"
 )

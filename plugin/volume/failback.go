@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/failback"
 	"github.com/rook-clusterset/rook-clusterset/dr/failover"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
@@ -24,12 +25,18 @@ func failbackCommand() *cobra.Command {
 			"to stop the application, and moves the volumes to RETURNED without losing any data. That is the same " +
 			"as volume resync, followed by volume failover --wait-for-stop.\n" +
 			"It only discards an image if the records in SURVIVOR show that this cluster took the volume over. If " +
-			"both clusters have done so, or neither, choose the version to keep with volume resync --discard. " +
-			"Volumes that no forced failover has moved stay where they are.",
+			"both clusters have done so, or neither, choose the version to keep with volume resync --discard.\n" +
+			"A namespace that SURVIVOR has taken over comes back as a whole, with the PVCs that it has got there. " +
+			"Those that have no copy get one before the application has to stop, unless they have opted out. Other " +
+			"namespaces stay where they are.\n" +
+			"If RETURNED has another volume under the name of one of the PVCs, the command asks a separate question. " +
+			"--yes doesn't answer that, but --accept=name-taken does. The other volume then loses its PVC, but " +
+			"keeps its PersistentVolume and its data. Otherwise, the namespace stays in SURVIVOR.",
 		Example: "  " + output.Program + " volume failback east west -A",
 	}
 	o.addReleased(cmd)
 	o.addMaxRate(cmd)
+	o.addAccept(cmd, volume.NameTakenDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (_ run.Report, err error) {
 		var choices failover.Options
