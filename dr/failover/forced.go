@@ -205,7 +205,7 @@ func (t *promotion) deferredErr() error { return errors.Join(t.volumeErr, t.clai
 // conclude says what the user has to know when the steps have ended, whether or not they have succeeded.
 func (f *forcedFailover) conclude(ctx context.Context, promotions []*promotion) {
 	if f.handover != nil {
-		f.handover.flush()
+		f.handover.conclude(ctx, f.handover.adviseForce(f.wish))
 	}
 	f.showUndo(promotions)
 	f.warnOfClosedWayBack(ctx, promotions)

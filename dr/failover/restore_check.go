@@ -216,7 +216,7 @@ func (f *restorer) conclude(ctx context.Context, tasks []*restoreTask) error {
 	switch {
 	case ctx.Err() != nil:
 	case err == nil && !f.DryRun:
-		f.Announce("The volumes are primary in %s, and you can start the application there.", f.home)
+		concludeRestore(ctx, f.Runner, tasks[0].home.Cluster, tasks[0].standby.Cluster)
 		f.showUndo(tasks)
 	case err == nil:
 	case !f.isConfirmed && needsForce:
