@@ -286,3 +286,26 @@ func TestFailbackOfNamedPVCsNamesTheRest(t *testing.T) {
 		w.East.RequireUsable("other", other)
 	})
 }
+
+func TestFailbackSetsAVolumeAsideWhileTheAgentsRun(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		inEast, inWest := withNameTaken(w, false)
+		w.West.RunPod("log")
+		agents := w.StartAgents()
+		agents.Settle()
+		require.True(t, w.East.Image("old").IsMirrored())
+		_ = w.Command().RequireDoubt(drtest.FailBack, volume.NameTakenDoubt, "log")
+		agents.Settle()
+
+		c := w.Command().Accepting(volume.NameTakenDoubt).StopWhenAsked(func() {
+			agents.Settle()
+			w.West.Remove(&corev1.Pod{Namespace: "shop", Name: "of-log"})
+		})
+		require.Contains(t, c.Must(drtest.FailBack), "Namespace shop is ready in east")
+		agents.Settle()
+		w.Command().Must(drtest.Despite(drtest.RunPrune, volume.DeletedByMistakeDoubt))
+		requireInEast(w, "log", "young", inWest, "after the failback")
+		requireSetAside(w, inEast, "after the failback")
+		require.Empty(t, new(w.Statuses()).Splits())
+	})
+}
