@@ -1,0 +1,685 @@
+counter: 1243
+expectedData:
+  a: acccc/256
+  discarded a: abbbb/256
+expectedTimes:
+  as of: "2000-01-01T00:01:02Z"
+legend:
+  a:
+    label: first
+    modified: 946684800
+  b:
+    label: bad
+    modified: 946684893
+  c:
+    label: good
+    modified: 946684862
+  d:
+    label: first
+    modified: 946684801
+  e:
+    label: bad
+    modified: 946684894
+  f:
+    label: good
+    modified: 946684863
+sites:
+  east:
+    deleteDelay: 604800
+    images:
+      "1":
+        created: Sat Jan  1 00:00:00 2000
+        features:
+        - exclusive-lock
+        - non-primary
+        globalID: "1"
+        head: abbbb/256
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+          rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"1d"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
+        mirrorSnapshots:
+        - complete: true
+          id: 207
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:00:00 2000
+        - complete: true
+          id: 619
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:01:02 2000
+        - complete: true
+          id: 1031
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:01:33 2000
+        - complete: true
+          id: 1239
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:02:04 2000
+        - complete: true
+          id: 1241
+          name: .mirror.primary.x
+          size: 1048576
+          state: demoted
+          taken: Sat Jan  1 00:02:05 2000
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        received: 1241
+        replay:
+          state: up+unknown
+        size: 1048576
+        snapshotData:
+          "207": aaa.a/256
+          "619": acccc/256
+          "1031": abbbb/256
+          "1239": abbbb/256
+          "1241": abbbb/256
+    kubernetes:
+      Namespace rook-east:
+        apiVersion: v1
+        kind: Namespace
+        metadata:
+          name: rook-east
+        spec: {}
+        status: {}
+      Namespace shop:
+        apiVersion: v1
+        kind: Namespace
+        metadata:
+          annotations:
+            rook-clusterset.io/consistency-group: "false"
+          labels:
+            rook-clusterset.io/protect: "true"
+          name: shop
+        spec: {}
+        status: {}
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata:
+          annotations:
+            pv.kubernetes.io/provisioned-by: east.rbd.csi.ceph.com
+            rook-clusterset.io/planned-demotion: "2000-01-01T00:02:05Z"
+            rook-clusterset.io/pvc: '{"namespace":"shop","name":"a","labels":{"app":"a"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}},"storageClassName":"block","volumeMode":"Filesystem"},"capacity":"1Gi"}'
+            rook-clusterset.io/reclaim-policy: Delete
+            rook-clusterset.io/snapshot-interval: 1d
+            rook-clusterset.io/source-metadata: '{"labels":{"app":"ca978112ca1b"}}'
+            rook-clusterset.io/unused: "true"
+            volume.kubernetes.io/provisioner-deletion-secret-name: provisioner-of-east
+            volume.kubernetes.io/provisioner-deletion-secret-namespace: rook-east
+          name: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          capacity:
+            storage: 1Gi
+          claimRef:
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            name: a
+            namespace: shop
+            resourceVersion: "1"
+            uid: 44d772be-f95e-50a7-145b-e0a878811b53
+          csi:
+            controllerExpandSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            controllerPublishSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            driver: east.rbd.csi.ceph.com
+            fsType: xfs
+            nodeExpandSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            nodePublishSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            nodeStageSecretRef:
+              name: node-of-east
+              namespace: rook-east
+            volumeAttributes:
+              clusterID: rook-east
+              imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
+              imageFormat: "2"
+              imageName: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+              journalPool: pool
+              pool: pool
+              storage.kubernetes.io/csiProvisionerIdentity: 1798548497232-1885-east.rbd.csi.ceph.com
+            volumeHandle: 0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+          persistentVolumeReclaimPolicy: Retain
+          storageClassName: block
+          volumeMode: Filesystem
+        status:
+          phase: Bound
+      PersistentVolumeClaim shop/a:
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata:
+          labels:
+            app: a
+          name: a
+          namespace: shop
+          uid: 44d772be-f95e-50a7-145b-e0a878811b53
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          resources:
+            requests:
+              storage: 1Gi
+          storageClassName: block
+          volumeMode: Filesystem
+          volumeName: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        status:
+          phase: Bound
+      Pod rook-east/mirror:
+        apiVersion: v1
+        kind: Pod
+        metadata:
+          labels:
+            app: rook-ceph-rbd-mirror
+          name: mirror
+          namespace: rook-east
+        spec:
+          containers:
+          - image: ceph
+            name: mirror
+            resources: {}
+        status: {}
+      Secret rook-east/node-of-east:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: node-of-east
+          namespace: rook-east
+      Secret rook-east/provisioner-of-east:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: provisioner-of-east
+          namespace: rook-east
+      StandbyClaims rook-east/rook-clusterset-agent:
+        apiVersion: rook-clusterset.io/v1alpha1
+        kind: StandbyClaims
+        metadata:
+          name: rook-clusterset-agent
+          namespace: rook-east
+      StorageClass block:
+        allowVolumeExpansion: true
+        apiVersion: storage.k8s.io/v1
+        kind: StorageClass
+        metadata:
+          name: block
+        parameters:
+          clusterID: rook-east
+          csi.storage.k8s.io/node-stage-secret-name: node-of-east
+          csi.storage.k8s.io/node-stage-secret-namespace: rook-east
+          csi.storage.k8s.io/secret-name: provisioner-of-east
+          csi.storage.k8s.io/secret-namespace: rook-east
+          pool: pool
+        provisioner: east.rbd.csi.ceph.com
+      ValidatingAdmissionPolicy rook-clusterset-standby-claims:
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicy
+        metadata:
+          name: rook-clusterset-standby-claims
+        spec: {}
+        status: {}
+      ValidatingAdmissionPolicyBinding rook-clusterset-standby-claims:
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicyBinding
+        metadata:
+          name: rook-clusterset-standby-claims
+        spec:
+          paramRef:
+            name: rook-clusterset-agent
+            namespace: rook-east
+          policyName: rook-clusterset-standby-claims
+          validationActions:
+          - Deny
+    omaps:
+      csi.volume.ca978112-ca1b-bdca-fac2-31b39a23dc4d:
+        csi.imagename: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        csi.volname: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+      csi.volumes.default:
+        csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      rook-clusterset.journal:
+        planned-failover/shop/TRCWCKY3MX4U3DGCXTVW72SLTT: '{"kind":"planned-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:02:04.643956264Z","ended":"2000-01-01T00:02:07.017529658Z","outcome":"succeeded","volumes":[{"claim":"a","outcome":"succeeded"}],"volumeCount":1}'
+      rook-clusterset.peer-records:
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"}}'
+      rook-clusterset.records:
+        agent: '{"time":"2000-01-01T00:01:34.643956264Z","mirrorState":"running"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"1d"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"group":{"annotation":"false"}}'
+      rook-clusterset.verifications:
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:02:07Z","images":["1","208"],"dataTime":"2000-01-01T00:02:05Z"}'
+    schedules:
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      interval: 1d
+      startTime: "1970-01-01T00:00:00+00:00"
+    versions:
+    - ceph version 20.2.4 (0a1b2c) tentacle (stable)
+  west:
+    deleteDelay: 604800
+    images:
+      "208":
+        created: Sat Jan  1 00:00:00 2000
+        features:
+        - exclusive-lock
+        globalID: "1"
+        head: deeee/256
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+          rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"1d"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
+        mirrorSnapshots:
+        - complete: true
+          id: 1242
+          name: .mirror.non_primary.x
+          size: 1048576
+          sourceID: 1241
+          sourceSite: east
+          state: demoted
+          taken: Sat Jan  1 00:02:06 2000
+        - complete: true
+          id: 1243
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:02:07 2000
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        primary: true
+        replay:
+          began: 946684926
+          copied: 256
+          dataTime: 946684925
+          reported: "2000-01-01T00:02:01Z"
+          state: up+stopped
+        size: 1048576
+        snapshotData:
+          "209": ./256
+          "620": ddd.d/256
+          "1032": dffff/256
+          "1240": deeee/256
+          "1242": deeee/256
+          "1243": deeee/256
+      "825":
+        created: Sat Jan  1 00:01:03 2000
+        features:
+        - exclusive-lock
+        head: ddd.d/256
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000103.643
+        parent: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        parentID: "208"
+        size: 1048576
+        snapshotData:
+          "826": ddd.d/256
+        userSnapshots:
+          "826": kept
+      "1237":
+        created: Sat Jan  1 00:01:34 2000
+        features:
+        - exclusive-lock
+        head: dffff/256
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643
+        parent: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        parentID: "208"
+        size: 1048576
+        snapshotData:
+          "1238": dffff/256
+        userSnapshots:
+          "1238": kept
+    kubernetes:
+      Namespace rook-west:
+        apiVersion: v1
+        kind: Namespace
+        metadata:
+          name: rook-west
+        spec: {}
+        status: {}
+      Namespace shop:
+        apiVersion: v1
+        kind: Namespace
+        metadata:
+          annotations:
+            rook-clusterset.io/consistency-group: "false"
+            rook-clusterset.io/recovery-points: 9x1s
+          labels:
+            rook-clusterset.io/protect: "true"
+          name: shop
+        spec: {}
+        status: {}
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata:
+          annotations:
+            pv.kubernetes.io/provisioned-by: west.rbd.csi.ceph.com
+            rook-clusterset.io/pvc: '{"namespace":"shop","name":"a","labels":{"app":"a"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}},"storageClassName":"block","volumeMode":"Filesystem"},"capacity":"1Gi"}'
+            rook-clusterset.io/reclaim-policy: Delete
+            rook-clusterset.io/snapshot-interval: 1d
+            rook-clusterset.io/source-metadata: '{"labels":{"app":"ca978112ca1b"}}'
+            rook-clusterset.io/unused: "true"
+            volume.kubernetes.io/controller-modify-secret-name: provisioner-of-west
+            volume.kubernetes.io/controller-modify-secret-namespace: rook-west
+            volume.kubernetes.io/provisioner-deletion-secret-name: provisioner-of-west
+            volume.kubernetes.io/provisioner-deletion-secret-namespace: rook-west
+          creationTimestamp: "2000-01-01T00:00:01Z"
+          name: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          capacity:
+            storage: 1Gi
+          claimRef:
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            name: a
+            namespace: shop
+          csi:
+            controllerExpandSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            controllerPublishSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            driver: west.rbd.csi.ceph.com
+            fsType: xfs
+            nodeExpandSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            nodePublishSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            nodeStageSecretRef:
+              name: node-of-west
+              namespace: rook-west
+            volumeAttributes:
+              clusterID: rook-west
+              imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
+              imageName: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+              journalPool: pool
+              pool: pool
+            volumeHandle: 0001-0009-rook-west-0000000000000002-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+          persistentVolumeReclaimPolicy: Retain
+          storageClassName: block
+          volumeMode: Filesystem
+        status: {}
+      PersistentVolumeClaim shop/a:
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata:
+          labels:
+            app: a
+          name: a
+          namespace: shop
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          resources:
+            requests:
+              storage: 1Gi
+          storageClassName: block
+          volumeMode: Filesystem
+          volumeName: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        status: {}
+      Pod rook-west/mirror:
+        apiVersion: v1
+        kind: Pod
+        metadata:
+          labels:
+            app: rook-ceph-rbd-mirror
+          name: mirror
+          namespace: rook-west
+        spec:
+          containers:
+          - image: ceph
+            name: mirror
+            resources: {}
+        status: {}
+      Secret rook-west/node-of-west:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: node-of-west
+          namespace: rook-west
+      Secret rook-west/provisioner-of-west:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: provisioner-of-west
+          namespace: rook-west
+      StandbyClaims rook-west/rook-clusterset-agent:
+        apiVersion: rook-clusterset.io/v1alpha1
+        kind: StandbyClaims
+        metadata:
+          name: rook-clusterset-agent
+          namespace: rook-west
+        volumes:
+          shop/a: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+      StorageClass block:
+        allowVolumeExpansion: true
+        apiVersion: storage.k8s.io/v1
+        kind: StorageClass
+        metadata:
+          name: block
+        parameters:
+          clusterID: rook-west
+          csi.storage.k8s.io/node-stage-secret-name: node-of-west
+          csi.storage.k8s.io/node-stage-secret-namespace: rook-west
+          csi.storage.k8s.io/secret-name: provisioner-of-west
+          csi.storage.k8s.io/secret-namespace: rook-west
+          pool: pool
+        provisioner: west.rbd.csi.ceph.com
+      ValidatingAdmissionPolicy rook-clusterset-standby-claims:
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicy
+        metadata:
+          name: rook-clusterset-standby-claims
+        spec: {}
+        status: {}
+      ValidatingAdmissionPolicyBinding rook-clusterset-standby-claims:
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicyBinding
+        metadata:
+          name: rook-clusterset-standby-claims
+        spec:
+          paramRef:
+            name: rook-clusterset-agent
+            namespace: rook-west
+          policyName: rook-clusterset-standby-claims
+          validationActions:
+          - Deny
+    omaps:
+      csi.volume.ca978112-ca1b-bdca-fac2-31b39a23dc4d:
+        csi.imagename: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        csi.volname: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+      csi.volumes.default:
+        csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      rook-clusterset.journal:
+        planned-failover/shop/GWVDZRN3L4ZS6TPYA4TQLL7UBH: '{"kind":"planned-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:02:04.643956264Z","ended":"2000-01-01T00:02:07.017529658Z","outcome":"succeeded","volumes":[{"claim":"a","outcome":"succeeded"}],"volumeCount":1}'
+      rook-clusterset.peer-records:
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"1d"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"group":{"annotation":"false"}}'
+      rook-clusterset.records:
+        agent: '{"time":"2000-01-01T00:01:34.643956264Z","mirrorState":"running"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"}}'
+      rook-clusterset.recovery-points:
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000103.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000103.643","time":"2000-01-01T00:00:00Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"annotation","kept":{"id":"825","snapshot":826,"parentSnapshot":620,"size":1048576}}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643","time":"2000-01-01T00:01:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"annotation","kept":{"id":"1237","snapshot":1238,"parentSnapshot":1032,"size":1048576}}'
+      rook-clusterset.verifications:
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:02:07Z","images":["1","208"],"dataTime":"2000-01-01T00:02:05Z"}'
+    schedules:
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      interval: 1d
+      startTime: "1970-01-01T00:00:00+00:00"
+    versions:
+    - ceph version 20.2.4 (0a1b2c) tentacle (stable)
+time: "2000-01-01T00:02:07.017529658Z"
+---
+after: 'write 1, west: hide'
+sites:
+  west:
+    aliases:
+      csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-hidden: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+    kubernetes:
+      ConfigMap rook-west/rook-clusterset-volume-locks:
+        apiVersion: v1
+        data:
+          WNU4T7KYQ4APCYTXIJKSYIBUZG: '{"holder":"a test","since":"2000-01-01T00:02:07Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+        kind: ConfigMap
+        metadata:
+          name: rook-clusterset-volume-locks
+          namespace: rook-west
+time: "2000-01-01T00:02:07.018529658Z"
+---
+after: 'write 2, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.recovery-points:
+        restore/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"imageID":"208","point":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643","data":{"time":"2000-01-01T00:01:02Z"},"asOf":"2000-01-01T00:01:02Z","changed":"2000-01-01T00:02:07Z"}'
+---
+after: 'write 3, west: schedule remove'
+sites:
+  west:
+    schedules: null
+---
+after: 'write 4, west: save'
+counter: 1244
+sites:
+  west:
+    images:
+      "1244":
+        created: Sat Jan  1 00:02:07 2000
+        head: dffff/256
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
+        parentID: "1237"
+        saved: '{"imageID":"208","snapshot":1238,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643","data":{"time":"2000-01-01T00:01:02Z"},"parentSnapshot":1032,"asOf":"2000-01-01T00:01:02Z","discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000207.018","discardedData":{"time":"2000-01-01T00:02:07Z"}}}'
+        size: 0
+---
+after: 'write 5, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.recovery-points:
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000207.018: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000207.018","time":"2000-01-01T00:02:07Z","discardedFor":"2000-01-01T00:01:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command"}'
+---
+after: 'write 6, west: keep'
+counter: 1247
+sites:
+  west:
+    images:
+      "208":
+        snapshotData:
+          "1246": deeee/256
+      "1245":
+        created: Sat Jan  1 00:02:07 2000
+        features:
+        - exclusive-lock
+        head: deeee/256
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000207.018
+        parent: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        parentID: "208"
+        size: 1048576
+        snapshotData:
+          "1247": deeee/256
+        userSnapshots:
+          "1247": kept
+---
+after: 'write 7, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.recovery-points:
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000207.018: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000207.018","time":"2000-01-01T00:02:07Z","discardedFor":"2000-01-01T00:01:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command","kept":{"id":"1245","snapshot":1247,"parentSnapshot":1246,"size":1048576}}'
+---
+after: 'write 8, west: restore'
+counter: 1451
+legend:
+  g:
+    label: good
+    modified: 946684927
+sites:
+  west:
+    images:
+      "208":
+        head: dgggg/256
+---
+after: 'write 9, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.recovery-points:
+        restore/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"imageID":"208","point":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643","data":{"time":"2000-01-01T00:01:02Z"},"asOf":"2000-01-01T00:01:02Z","written":true,"changed":"2000-01-01T00:02:07Z"}'
+---
+after: 'write 10, west: patch PersistentVolume'
+sites:
+  west:
+    kubernetes:
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        metadata:
+          annotations:
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:07Z","imageID":"208","snapshot":0,"data":{"time":"2000-01-01T00:01:02Z"}}'
+---
+after: 'write 11, west: reveal'
+sites:
+  west:
+    aliases: null
+---
+after: 'write 12, west: remove_image'
+sites:
+  west:
+    images:
+      "1244": null
+---
+after: 'write 13, west: schedule add'
+sites:
+  west:
+    schedules:
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      interval: 1d
+      startTime: "1970-01-01T00:00:00+00:00"
+---
+after: 'write 14, west: mirror snapshot'
+counter: 1452
+sites:
+  west:
+    images:
+      "208":
+        mirrorSnapshots:
+        - complete: true
+          id: 1242
+          name: .mirror.non_primary.x
+          size: 1048576
+          sourceID: 1241
+          sourceSite: east
+          state: demoted
+          taken: Sat Jan  1 00:02:06 2000
+        - complete: true
+          id: 1243
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:02:07 2000
+        - complete: true
+          id: 1452
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:02:07 2000
+        snapshotData:
+          "1452": dgggg/256

@@ -1,0 +1,512 @@
+counter: 1035
+expectedData:
+  a: aaaac/256
+legend:
+  a:
+    label: second
+    modified: 946684801
+  b:
+    label: lost
+    modified: 946684803
+  c:
+    label: first
+    modified: 946684800
+  d:
+    label: second
+    modified: 946684802
+  e:
+    label: lost
+    modified: 946684804
+  f:
+    label: lost
+    modified: 946684805
+  g:
+    label: first
+    modified: 946684801
+linkIsCutSince: "2000-01-01T00:00:05Z"
+linkIsSlow: true
+sites:
+  east:
+    deleteDelay: 604800
+    down: true
+    images:
+      "1":
+        created: Sat Jan  1 00:00:00 2000
+        features:
+        - exclusive-lock
+        globalID: "1"
+        head: abbbb/256
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+          rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
+        mirrorSnapshots:
+        - complete: true
+          id: 207
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:00:00 2000
+        - complete: true
+          id: 620
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:00:02 2000
+        - complete: true
+          id: 1031
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:00:04 2000
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        primary: true
+        received: 620
+        replay:
+          state: up+stopped
+        size: 1048576
+        snapshotData:
+          "207": ccc.c/256
+          "620": aaaac/256
+          "1031": abbbb/256
+    kubernetes:
+      Namespace rook-east:
+        apiVersion: v1
+        kind: Namespace
+        metadata:
+          name: rook-east
+        spec: {}
+        status: {}
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata:
+          annotations:
+            pv.kubernetes.io/provisioned-by: east.rbd.csi.ceph.com
+            rook-clusterset.io/pvc: '{"namespace":"shop","name":"a","labels":{"app":"a"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}},"storageClassName":"block","volumeMode":"Filesystem"},"capacity":"1Gi"}'
+            rook-clusterset.io/reclaim-policy: Delete
+            rook-clusterset.io/snapshot-interval: 5m
+            rook-clusterset.io/source-metadata: '{"labels":{"app":"ca978112ca1b"}}'
+            volume.kubernetes.io/provisioner-deletion-secret-name: provisioner-of-east
+            volume.kubernetes.io/provisioner-deletion-secret-namespace: rook-east
+          name: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          capacity:
+            storage: 1Gi
+          claimRef:
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            name: a
+            namespace: shop
+            resourceVersion: "1"
+            uid: 44d772be-f95e-50a7-145b-e0a878811b53
+          csi:
+            controllerExpandSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            controllerPublishSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            driver: east.rbd.csi.ceph.com
+            fsType: xfs
+            nodeExpandSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            nodePublishSecretRef:
+              name: provisioner-of-east
+              namespace: rook-east
+            nodeStageSecretRef:
+              name: node-of-east
+              namespace: rook-east
+            volumeAttributes:
+              clusterID: rook-east
+              imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
+              imageFormat: "2"
+              imageName: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+              journalPool: pool
+              pool: pool
+              storage.kubernetes.io/csiProvisionerIdentity: 1798548497232-1885-east.rbd.csi.ceph.com
+            volumeHandle: 0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+          persistentVolumeReclaimPolicy: Retain
+          storageClassName: block
+          volumeMode: Filesystem
+        status:
+          phase: Bound
+      PersistentVolumeClaim shop/a:
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata:
+          labels:
+            app: a
+          name: a
+          namespace: shop
+          uid: 44d772be-f95e-50a7-145b-e0a878811b53
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          resources:
+            requests:
+              storage: 1Gi
+          storageClassName: block
+          volumeMode: Filesystem
+          volumeName: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        status:
+          phase: Bound
+      Pod rook-east/mirror:
+        apiVersion: v1
+        kind: Pod
+        metadata:
+          labels:
+            app: rook-ceph-rbd-mirror
+          name: mirror
+          namespace: rook-east
+        spec:
+          containers:
+          - image: ceph
+            name: mirror
+            resources: {}
+        status: {}
+      Secret rook-east/node-of-east:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: node-of-east
+          namespace: rook-east
+      Secret rook-east/provisioner-of-east:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: provisioner-of-east
+          namespace: rook-east
+      StorageClass block:
+        allowVolumeExpansion: true
+        apiVersion: storage.k8s.io/v1
+        kind: StorageClass
+        metadata:
+          name: block
+        parameters:
+          clusterID: rook-east
+          csi.storage.k8s.io/node-stage-secret-name: node-of-east
+          csi.storage.k8s.io/node-stage-secret-namespace: rook-east
+          csi.storage.k8s.io/secret-name: provisioner-of-east
+          csi.storage.k8s.io/secret-namespace: rook-east
+          pool: pool
+        provisioner: east.rbd.csi.ceph.com
+    omaps:
+      csi.volume.ca978112-ca1b-bdca-fac2-31b39a23dc4d:
+        csi.imagename: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        csi.volname: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+      csi.volumes.default:
+        csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      rook-clusterset.verifications: {}
+    schedules:
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      interval: 5m
+      startTime: "1970-01-01T00:00:00+00:00"
+    versions:
+    - ceph version 20.2.4 (0a1b2c) tentacle (stable)
+  west:
+    deleteDelay: 604800
+    images:
+      "208":
+        created: Sat Jan  1 00:00:00 2000
+        features:
+        - exclusive-lock
+        - non-primary
+        globalID: "1"
+        head: deffgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgd
+        metadata:
+          conf_rbd_default_map_options: notrim,noshare
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+          rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
+        mirrorSnapshots:
+        - complete: true
+          id: 621
+          name: .mirror.non_primary.x
+          size: 1048576
+          sourceID: 620
+          sourceSite: east
+          state: non-primary
+          taken: Sat Jan  1 00:00:02 2000
+        - complete: false
+          id: 1032
+          name: .mirror.non_primary.x
+          size: 1048576
+          sourceID: 1031
+          sourceSite: east
+          state: non-primary
+          taken: Sat Jan  1 00:00:04 2000
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        replay:
+          began: 946684804
+          copied: 4
+          dataTime: 946684802
+          description: replaying, {"local_snapshot_timestamp":0,"replay_state":"syncing"}
+          lastUpdate: "2000-01-01 00:00:01"
+          open: true
+          reported: "2000-01-01T00:00:01Z"
+          state: up+replaying
+        size: 1048576
+        snapshotData:
+          "209": ./256
+          "621": ggg.g/256
+          "1032": ddddg/256
+    kubernetes:
+      Namespace rook-west:
+        apiVersion: v1
+        kind: Namespace
+        metadata:
+          name: rook-west
+        spec: {}
+        status: {}
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        apiVersion: v1
+        kind: PersistentVolume
+        metadata:
+          annotations:
+            pv.kubernetes.io/provisioned-by: west.rbd.csi.ceph.com
+            rook-clusterset.io/pvc: '{"namespace":"shop","name":"a","labels":{"app":"a"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}},"storageClassName":"block","volumeMode":"Filesystem"},"capacity":"1Gi"}'
+            rook-clusterset.io/reclaim-policy: Delete
+            rook-clusterset.io/snapshot-interval: 5m
+            rook-clusterset.io/source-metadata: '{"labels":{"app":"ca978112ca1b"}}'
+            rook-clusterset.io/unused: "true"
+            volume.kubernetes.io/controller-modify-secret-name: provisioner-of-west
+            volume.kubernetes.io/controller-modify-secret-namespace: rook-west
+            volume.kubernetes.io/provisioner-deletion-secret-name: provisioner-of-west
+            volume.kubernetes.io/provisioner-deletion-secret-namespace: rook-west
+          creationTimestamp: "2000-01-01T00:00:01Z"
+          name: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          capacity:
+            storage: 1Gi
+          claimRef:
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            name: a
+            namespace: shop
+          csi:
+            controllerExpandSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            controllerPublishSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            driver: west.rbd.csi.ceph.com
+            fsType: xfs
+            nodeExpandSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            nodePublishSecretRef:
+              name: provisioner-of-west
+              namespace: rook-west
+            nodeStageSecretRef:
+              name: node-of-west
+              namespace: rook-west
+            volumeAttributes:
+              clusterID: rook-west
+              imageFeatures: layering,exclusive-lock,object-map,fast-diff,deep-flatten
+              imageName: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+              journalPool: pool
+              pool: pool
+            volumeHandle: 0001-0009-rook-west-0000000000000002-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+          persistentVolumeReclaimPolicy: Retain
+          storageClassName: block
+          volumeMode: Filesystem
+        status: {}
+      PersistentVolumeClaim shop/a:
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata:
+          labels:
+            app: a
+          name: a
+          namespace: shop
+        spec:
+          accessModes:
+          - ReadWriteOnce
+          resources:
+            requests:
+              storage: 1Gi
+          storageClassName: block
+          volumeMode: Filesystem
+          volumeName: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+        status: {}
+      Pod rook-west/mirror:
+        apiVersion: v1
+        kind: Pod
+        metadata:
+          labels:
+            app: rook-ceph-rbd-mirror
+          name: mirror
+          namespace: rook-west
+        spec:
+          containers:
+          - image: ceph
+            name: mirror
+            resources: {}
+        status: {}
+      Secret rook-west/node-of-west:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: node-of-west
+          namespace: rook-west
+      Secret rook-west/provisioner-of-west:
+        apiVersion: v1
+        kind: Secret
+        metadata:
+          name: provisioner-of-west
+          namespace: rook-west
+      StorageClass block:
+        allowVolumeExpansion: true
+        apiVersion: storage.k8s.io/v1
+        kind: StorageClass
+        metadata:
+          name: block
+        parameters:
+          clusterID: rook-west
+          csi.storage.k8s.io/node-stage-secret-name: node-of-west
+          csi.storage.k8s.io/node-stage-secret-namespace: rook-west
+          csi.storage.k8s.io/secret-name: provisioner-of-west
+          csi.storage.k8s.io/secret-namespace: rook-west
+          pool: pool
+        provisioner: west.rbd.csi.ceph.com
+    omaps:
+      csi.volume.ca978112-ca1b-bdca-fac2-31b39a23dc4d:
+        csi.imagename: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+        csi.volname: pvc-44d772be-f95e-50a7-145b-e0a878811b53
+      csi.volumes.default:
+        csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
+    versions:
+    - ceph version 20.2.4 (0a1b2c) tentacle (stable)
+time: "2000-01-01T00:00:05Z"
+---
+after: 'write 1, west: patch PersistentVolume'
+sites:
+  west:
+    images:
+      "208":
+        replay:
+          description: replaying, {"local_snapshot_timestamp":946684802,"replay_state":"syncing"}
+          lastUpdate: "2000-01-01 00:00:31"
+          reported: "2000-01-01T00:00:31Z"
+    kubernetes:
+      ConfigMap rook-west/rook-clusterset-volume-locks:
+        apiVersion: v1
+        data:
+          7QO7GF5MQGU3PUI2W5E3ZS2CP2: '{"holder":"a test","since":"2000-01-01T00:00:05Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+        kind: ConfigMap
+        metadata:
+          name: rook-clusterset-volume-locks
+          namespace: rook-west
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        metadata:
+          annotations:
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:32Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
+time: "2000-01-01T00:00:32.335673048Z"
+---
+after: 'write 2, west: save'
+counter: 1036
+sites:
+  west:
+    images:
+      "1036":
+        created: Sat Jan  1 00:00:32 2000
+        head: ddddg/256
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
+        saved: '{"imageID":"208","snapshot":1032,"complete":621,"size":1048576}'
+        size: 0
+---
+after: 'write 3, west: delete Pod'
+sites:
+  west:
+    images:
+      "208":
+        replay:
+          description: null
+          lastUpdate: null
+          open: null
+          state: down+stopped
+      "1036":
+        replay:
+          state: down+stopped
+    mirrorRestarts: 1
+---
+after: 'write 4, west: blocklist'
+sites:
+  west:
+    blocklist:
+    - 192.0.2.2:0/1
+---
+after: 'write 5, west: hide'
+sites:
+  west:
+    aliases:
+      csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-hidden: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+---
+after: 'write 6, west: note_differences'
+---
+after: 'write 7, west: promote_by_force'
+counter: 1038
+sites:
+  west:
+    images:
+      "208":
+        features:
+        - exclusive-lock
+        head: ggg.g/256
+        mirrorSnapshots:
+        - complete: true
+          id: 1038
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:00:32 2000
+        primary: true
+        replay:
+          state: up+stopped
+        snapshotData:
+          "1037": deffgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgd
+          "1038": ggg.g/256
+---
+after: 'write 8, west: restore'
+counter: 1039
+sites:
+  west:
+    images:
+      "208":
+        head: ddddg/256
+        mirrorSnapshots:
+        - complete: true
+          id: 1039
+          name: .mirror.primary.x
+          size: 1048576
+          state: primary
+          taken: Sat Jan  1 00:00:32 2000
+        snapshotData:
+          "1039": ddddg/256
+      "1036":
+        saved: null
+---
+after: 'write 9, west: reveal'
+sites:
+  west:
+    aliases: null
+---
+after: 'write 10, west: remove_image'
+sites:
+  west:
+    images:
+      "1036": null
+---
+after: 'write 11, west: schedule add'
+sites:
+  west:
+    schedules:
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      interval: 5m
+      startTime: "1970-01-01T00:00:00+00:00"
