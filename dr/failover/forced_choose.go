@@ -181,7 +181,8 @@ func (t *promotion) expectsReport() bool {
 		return false
 	}
 	at := t.TimeOfCopy()
-	return at.IsUpperBound && at.ClockAheadSeconds == 0 && !t.Image.NewestNonOrphan().IsDemotion()
+	complete, _ := t.Image.NewestComplete()
+	return at.IsUpperBound && at.ClockAheadSeconds == 0 && !complete.IsDemotion()
 }
 
 // checkSetFits opens the points of a group's set, and adds the space that they can need to the demands of each Ceph

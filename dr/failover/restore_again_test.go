@@ -35,31 +35,28 @@ func TestFinishedRestoreIsOnlyRepeatedWithoutADoubtIfNothingWasWritten(t *testin
 }
 
 func TestVolumeWithLaterWritesIsNeverCountedAsAPartOfTheSet(t *testing.T) {
-	for name, c := range map[string]struct {
-		goBack func(time.Time) drtest.Action
-		site   func(*drtest.World) *drtest.Site
-	}{
-		"restore":  {drtest.RestoreAsOf, func(w *drtest.World) *drtest.Site { return w.East }},
-		"failover": {drtest.ForceWestAsOf, func(w *drtest.World) *drtest.Site { return w.West }},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				g := w.WithGroup("a", "b", "c")
-				good, site := g.NextSet("good"), c.site(w)
-				goBack := c.goBack(time.Now().Add(-time.Second))
-				g.NextSet("bad")
-				w.Command("a", "b").Must(goBack)
-				site.Write("a", "later")
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		g := w.WithGroup("a", "b", "c")
+		good, at := g.NextSet("good"), time.Now().Add(-time.Second)
+		g.NextSet("bad")
+		restore := drtest.RestoreAsOf(at)
+		w.Command("a", "b").Must(restore)
+		w.East.Write("a", "later")
 
-				refused := w.Command()
-				_ = refused.RequireDoubt(goBack, volume.RepeatedDoubt, "a")
-				require.Empty(t, refused.Written)
-				w.Command().Must(drtest.Despite(goBack, volume.RepeatedDoubt))
-				site.RequireInstant(good, "the set")
-				require.Len(t, w.West.DiscardedPointsOf("b"), 1, "b hasn't been written, so it doesn't go back again")
-			})
-		})
-	}
+		refused := w.Command()
+		_ = refused.RequireDoubt(restore, volume.RepeatedDoubt, "a")
+		require.Empty(t, refused.Written)
+		w.Command().Must(drtest.Despite(restore, volume.RepeatedDoubt))
+		w.East.RequireInstant(good, "the set")
+		require.Len(t, w.West.DiscardedPointsOf("b"), 1, "b hasn't been written, so it doesn't go back again")
+
+		force := drtest.ForceWestAsOf(at.Add(-time.Second))
+		w.Command("a").Must(force)
+		w.Command("a", "b").Must(force)
+		later := w.West.Write("a", "later")
+		_ = w.Command().RequireDoubt(force, volume.NoSetDoubt, "c")
+		drtest.RequireData(t, later, w.West.Read("a"), "a forced failover keeps the writes")
+	})
 }
 
 func TestSameRelativeTimeAfterASecondMistakeChoosesTheNewPoint(t *testing.T) {

@@ -210,7 +210,7 @@ func TestRestoreRefusesBeforeItChangesAnything(t *testing.T) {
 		"the application runs": {func(c *drtest.Command) { c.East.RunPod("b") }, "b: pod of-b in east uses it", false},
 		"a volume has no point": {func(c *drtest.Command) {
 			c.WithProtected("c")
-		}, "c: it has no recovery points in west", false},
+		}, "c: it didn't exist at", false},
 		"the contexts are swapped": {func(c *drtest.Command) {
 			c.World.Command().Must(drtest.ToWest)
 		}, "volume restore west east --as-of", false},

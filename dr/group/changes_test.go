@@ -23,6 +23,7 @@ import (
 func addMapped(g *drtest.Group, name string) {
 	g.East.Provision(name, name, "--image-feature=layering")
 	g.East.Write(name, "first")
+	g.RunPod(name)
 	g.East.Add(&storagev1.VolumeAttachment{Name: name, UID: "old", Spec: storagev1.VolumeAttachmentSpec{
 		NodeName: "n1", Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: &drtest.VolumeNamed(name).Name},
 	}})
@@ -106,7 +107,9 @@ func TestVolumeThatCannotBeInASetLeavesTheOthersTheirSetsAndPoints(t *testing.T)
 				at := newestSet(g)
 				require.WithinDuration(t, time.Now(), at, 15*time.Minute)
 				w.Disaster()
-				require.ErrorContains(t, drtest.ForceWest(w.Command()), "c: ")
+				c := w.Command()
+				err := drtest.ForceWest(c)
+				require.ErrorContains(t, err, "c: ", c.Output())
 				require.False(t, w.West.IsMountable("c"))
 				require.True(t, w.West.IsMountable("a") && w.West.IsMountable("b"))
 				require.Contains(t, w.West.Read("a"), at.Format(time.TimeOnly))

@@ -92,9 +92,9 @@ func expiredIn(subjects []*subject, now time.Time) []target {
 	var expired []target
 	needed := sets.New[int64]()
 	for _, s := range subjects {
-		own := s.expired(now)
+		isOver := s.expiry(now)
 		for _, p := range s.points {
-			if slices.ContainsFunc(own, func(e records.Point) bool { return e.Image == p.Image }) {
+			if isOver(p) {
 				expired = append(expired, target{s, p})
 			} else if s.IsFollowing && isRegular(p) && !p.Set.IsZero() {
 				needed.Insert(p.Set.UnixNano())
@@ -106,14 +106,14 @@ func expiredIn(subjects []*subject, now time.Time) []target {
 	})
 }
 
-// expired returns the points of a volume that it no longer needs. Nothing replaces a point while the original is gone
+// expiry returns the test for the points that a volume no longer needs. Nothing replaces a point while the original is gone
 // or out of reach, or in a split-brain.
-func (s *subject) expired(now time.Time) List {
+func (s *subject) expiry(now time.Time) func(records.Point) bool {
 	var replaced sets.Set[string]
 	if s.IsFollowing && s.policy.TakesPoints() {
 		replaced = s.policy.replaced(s.points)
 	}
-	return volume.Filter(s.points, func(p records.Point) bool {
+	return func(p records.Point) bool {
 		switch {
 		case !p.IsFinished():
 			return true
@@ -125,5 +125,5 @@ func (s *subject) expired(now time.Time) List {
 			return s.isTemporaryOver(p)
 		}
 		return s.policy.Mode == None || replaced.Has(p.Image)
-	})
+	}
 }

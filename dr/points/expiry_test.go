@@ -32,7 +32,7 @@ func (s *subject) receive(at time.Time, isExpendable bool) {
 		p.IsExpendable = isExpendable
 		s.points = append(s.points, p)
 	}
-	expired := s.expired(at)
+	expired := List(volume.Filter(s.points, s.expiry(at)))
 	s.points = slices.DeleteFunc(s.points, func(p records.Point) bool { return slices.Contains(expired, p) })
 }
 
@@ -123,7 +123,7 @@ func TestDiscardedStatesOnlyExpireWithTheRegularPointsOfTheirTime(t *testing.T) 
 				s.points = append(s.points, p)
 			}
 			var got []string
-			for _, p := range s.expired(friday) {
+			for _, p := range volume.Filter(s.points, s.expiry(friday)) {
 				got = append(got, p.Image)
 			}
 			require.Equal(t, c.want, strings.Join(got, ""))

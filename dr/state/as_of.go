@@ -46,7 +46,7 @@ func choosePoint(l *Listing, eligible points.List, wish Wish) Choice {
 	keepData.Doubts = nil
 	if l.Restore.AsOf.Equal(wish.AsOf) {
 		switch {
-		case wish.isWritten(l) && (!l.hasLaterWrites || !wish.isNew):
+		case wish.isWritten(l) && (!l.hasLaterWrites || !wish.goesBackAgain()):
 			return keepData
 		case wish.isInterrupted(l) && earlier.Point.IsFinished():
 			return Choice{State: earlier, Wish: wish}
@@ -60,7 +60,7 @@ func choosePoint(l *Listing, eligible points.List, wish Wish) Choice {
 	switch {
 	case l.hasGoneBackUnrecorded(point, wish):
 		choice.IsWritten, choice.Doubts = true, nil
-	case !wish.isNew || !wish.hasFinished(l):
+	case !wish.goesBackAgain() || !wish.hasFinished(l):
 	case !l.hasLaterWrites && point.Image == l.Restore.Point:
 		return keepData
 	default:
@@ -127,7 +127,7 @@ func doubtUnlessOneSet(n *Namespace, choices []Choice) {
 	}
 	// A state that has been discarded is what the application had, and not a new combination.
 	isDiscarded := func(c Choice) bool { return !c.Point.DiscardedFor.IsZero() }
-	keepsOtherData := func(c Choice) bool { return c.IsWritten && !c.Set.Equal(main) }
+	keepsOtherData := func(c Choice) bool { return c.HasLaterWrites || c.IsWritten && !c.Set.Equal(main) }
 	fitsAnyway := !slices.ContainsFunc(choices, isDiscarded) && !slices.ContainsFunc(choices, keepsOtherData)
 	for i, c := range choices {
 		if isInSet := fitsAnyway && !c.Set.IsZero() && c.Set.Equal(main); c.GoesBack() && !isInSet && !isDiscarded(c) {

@@ -75,6 +75,10 @@ func (w Wish) Settle(ctx context.Context, listings []*Listing, now time.Time) (W
 	return w, nil
 }
 
+// goesBackAgain returns whether the command may take a volume back that the same arguments have already finished. A
+// forced failover never does, because the application is meant to start on each volume as soon as that is ready.
+func (w Wish) goesBackAgain() bool { return w.isNew && w.Returns }
+
 // hasArgumentsOf returns whether the command that has last taken a volume back had the same time, as it was typed.
 func (w Wish) hasArgumentsOf(l *Listing) bool {
 	earlier := l.Restore

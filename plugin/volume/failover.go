@@ -65,7 +65,7 @@ func failoverCommand() *cobra.Command {
 	o.addReleased(cmd)
 	o.addMaxRate(cmd)
 	o.addAccept(cmd, volume.OutdatedDoubt, volume.InUseDoubt, volume.DamagedDoubt, volume.NoSetDoubt,
-		volume.InterruptedDoubt, volume.RepeatedDoubt)
+		volume.InterruptedDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		var err error
