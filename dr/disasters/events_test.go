@@ -61,6 +61,8 @@ func (w *world) delete(d *disk) {
 		w.note("delete its PV and its image")
 		w.home.Remove(drtest.VolumeNamed(d.id))
 		w.home.RBD("rm pool/%s", d.image())
+		// That also removes the only record of its failover.
+		delete(w.handouts, d)
 	}
 	w.startApplication()
 }
@@ -125,6 +127,7 @@ func (w *world) setClock() {
 	}
 	w.note("set the clock of Ceph in %s off by %s", s.Name, ahead)
 	w.hasHadWrongClock = w.hasHadWrongClock || ahead != 0
+	w.hasHadFarClock = w.hasHadFarClock || ahead.Abs() > interval
 	w.Model.Edit(func() { s.model.ClockAhead = ahead })
 }
 
@@ -160,7 +163,8 @@ func (w *world) loseHome() {
 // loseHomeAfterQuiet leaves the volumes that wait for a first copy or a restart as they are, since they mustn't hold up
 // the others.
 func (w *world) loseHomeAfterQuiet() {
-	if w.hasLongInterval {
+	// A clock that is far off can keep a set from being proved, which is a doubt.
+	if w.hasLongInterval || w.hasHadFarClock {
 		w.loseHome()
 		return
 	}

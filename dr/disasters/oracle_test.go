@@ -89,9 +89,9 @@ type oracle struct {
 	// askedFor is what --as-of has given to some disks in this outage. The others may follow them there by default.
 	askedFor data
 	// settled are the disks that had their copies three quiet intervals before lostAt.
-	settled          []*disk
-	lostAt           time.Time
-	hasHadWrongClock bool
+	settled                          []*disk
+	lostAt                           time.Time
+	hasHadWrongClock, hasHadFarClock bool
 }
 
 func newOracle() oracle {
