@@ -27,6 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/group"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/progress"
@@ -191,6 +192,11 @@ type agentVolume struct {
 	// annotation is the value of ConsistencyGroupAnnotation in this cluster, and group is nil outside of a group.
 	annotation string
 	group      *membership
+	// parts are those of the sets that a copy holds, and partsErr says why they are unknown.
+	parts    []group.Part
+	partsErr error
+	// primarySince is as in records.Image.
+	primarySince time.Time
 	// firstCopy is nil unless the volume is primary here, and the other cluster is receiving its first copy.
 	firstCopy *progress.Estimate
 	// The remaining fields are set in the phase assess.

@@ -36,7 +36,7 @@ func (r *round) assess(ctx context.Context) {
 		// The checks get from this agent what they get from the records of the other one.
 		seen.Sites[0].Agent.Record = records.Image{
 			PointsProblem: messageOf(v.points.Problem), Group: v.groupRecord(v.points.NewestSet, r.now),
-			CannotKeepPoints: points.IsUnable(v.points.Problem),
+			CannotKeepPoints: points.IsUnable(v.points.Problem), RepairProblem: r.repairProblemOf(v),
 		}
 		v.rollback = r.noticeRollback(ctx, v)
 		if earlier, isRefused := r.refusals[v.ImageSpec()]; isRefused && v.action == startFirstCopy {

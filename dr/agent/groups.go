@@ -26,9 +26,7 @@ type membership struct {
 	refusal, skipped error
 	// replacesSchedule is true if it gets sets in this cluster instead of scheduled snapshots.
 	replacesSchedule bool
-	// parts are those that a copy holds. newestSet is the time of the newest whole set in the group's copies, or zero
-	// if this one has no part of that.
-	parts     []group.Part
+	// newestSet is the time of the newest whole set in the group's copies, or zero if this one has no part of that.
 	newestSet time.Time
 }
 
@@ -43,6 +41,10 @@ func (r *round) findGroups(ctx context.Context) {
 		byLocation[v.From.Location], v.annotation = v, namespace.Annotations[v1alpha1.ConsistencyGroupAnnotation]
 		inPeer := records.ImageIn(v.pool.PeerRecords, v.From.ImageName, v.From.Image.Mirroring.GlobalID)
 		annotations[v.Key.Namespace] = append(annotations[v.Key.Namespace], v.annotation, inPeer.Group.Annotation)
+		if v.role == StandbyRole {
+			// The other cluster sees a group as soon as a second PVC is protected, which is earlier than this one does.
+			v.parts, v.partsErr = observe.Parts(ctx, v.From, v.To.Image)
+		}
 	}
 	primary := map[string]primaryGroup{}
 	for namespace, values := range annotations {
@@ -59,7 +61,7 @@ func (r *round) findGroups(ctx context.Context) {
 				v.group, byRole[v.role] = &membership{}, append(byRole[v.role], v)
 			}
 		}
-		readParts(ctx, byRole[StandbyRole])
+		noteNewestSet(byRole[StandbyRole])
 		if taking := chooseForSets(ctx, byRole[PrimaryRole], values); len(taking) > 0 {
 			primary[namespace] = r.describePrimary(ctx, taking)
 			r.noteProgress(primary[namespace], taking)
@@ -148,13 +150,13 @@ func (r *round) describePrimary(ctx context.Context, taking []*agentVolume) prim
 	return described
 }
 
-// readParts finds the sets that the copies of a group hold.
-func readParts(ctx context.Context, copies []*agentVolume) {
+// noteNewestSet finds the newest whole set that the copies of a group hold.
+func noteNewestSet(copies []*agentVolume) {
 	held := group.Holdings{}
 	for _, v := range copies {
-		v.group.parts, v.group.skipped = observe.Parts(ctx, v.From, v.To.Image)
+		v.group.skipped = v.partsErr
 		if _, hasData := v.From.Image.NewestComplete(); hasData && v.seen.Sites[0].ManagedErr == nil {
-			held[v.From.Location] = v.group.parts
+			held[v.From.Location] = v.parts
 		}
 	}
 	newest := held.NewestWhole()
@@ -195,24 +197,30 @@ func (r *round) restoreSchedules(ctx context.Context) error {
 // groupRecord returns what the agent publishes about the group of a volume, given the state of its points.
 func (v *agentVolume) groupRecord(newestSet, now time.Time) records.Group {
 	record := records.Group{Annotation: v.annotation}
-	switch {
-	case v.group == nil:
-	case v.role == PrimaryRole:
-		record.Refusal, record.Skipped = messageOf(v.group.refusal), messageOf(v.group.skipped)
-	default:
-		last := records.ImageIn(v.pool.Records, v.From.ImageName, v.From.Image.Mirroring.GlobalID).Group
-		record.NewestSet, record.Since, record.Skipped = newestSet, last.Since, messageOf(v.group.skipped)
-		if record.Failed = last.Failed; v.From.Image.Report.IsError() {
-			record.Failed = now.UTC().Truncate(time.Second)
+	if v.role == PrimaryRole {
+		if v.group != nil {
+			record.Refusal, record.Skipped = messageOf(v.group.refusal), messageOf(v.group.skipped)
 		}
-		if _, hasData := v.From.Image.NewestComplete(); !hasData {
-			record.Since = time.Time{}
-		} else if hasLostSet := newestSet.Before(last.NewestSet); hasLostSet || last.Since.IsZero() {
-			record.Since = now.UTC().Truncate(time.Second)
-		}
-		if record.Seen = last.Seen; len(v.group.parts) > 0 {
-			record.Seen = group.Witness(v.From.Image, v.group.parts)
-		}
+		return record
+	}
+	if v.pool == nil {
+		return record
+	}
+	last := records.ImageIn(v.pool.Records, v.From.ImageName, v.From.Image.Mirroring.GlobalID).Group
+	if record.Failed = last.Failed; v.From.Image.Report.IsError() {
+		record.Failed = now.UTC().Truncate(time.Second)
+	}
+	if record.Seen = last.Seen; len(v.parts) > 0 {
+		record.Seen = group.Witness(v.From.Image, v.parts)
+	}
+	if v.group == nil {
+		return record
+	}
+	record.NewestSet, record.Since, record.Skipped = newestSet, last.Since, messageOf(v.group.skipped)
+	if _, hasData := v.From.Image.NewestComplete(); !hasData {
+		record.Since = time.Time{}
+	} else if hasLostSet := newestSet.Before(last.NewestSet); hasLostSet || last.Since.IsZero() {
+		record.Since = now.UTC().Truncate(time.Second)
 	}
 	return record
 }

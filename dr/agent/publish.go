@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/protect"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -92,7 +93,8 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 		if v.From.HasClaim() && v.isMissingInPeer() {
 			claim := records.ClaimOf(v.From)
 			if v.role == NoRole {
-				claim.Refusal = messageOf(r.workOn(v).Err)
+				err := r.workOn(v).Err
+				claim.Refusal, claim.Needs = messageOf(err), protect.SpaceNeedOf(err)
 			}
 			missing = append(missing, claim)
 		}
@@ -125,10 +127,11 @@ func (v *agentVolume) record() records.Image {
 	if v.role == PrimaryRole {
 		record.PV = json.RawMessage(s.Encode())
 		record.Released, record.FirstCopy = v.Release, v.firstCopy
+		record.PrimarySince, record.RepairProblem = v.primarySince, v.seen.Sites[0].Agent.Record.RepairProblem
 		record.ForcedFailover = s.PV.Annotations[v1alpha1.ForcedFailoverAnnotation]
 		return record
 	}
-	record.HasStandby = v.status.Own.HasStandby
+	record.HasStandby, record.PointLoss = v.status.Own.HasStandby, v.points.AfterPromotion
 	record.PointsProblem, record.CannotKeepPoints = messageOf(v.points.Problem), points.IsUnable(v.points.Problem)
 	return record
 }

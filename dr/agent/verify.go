@@ -71,6 +71,8 @@ type attempt struct {
 	hasFailed bool
 	// remapped is that of the dueVolume.
 	remapped time.Time
+	// postponed says why its repair has to wait, or is nil.
+	postponed error
 	// delay is how long the volume waits for its next turn.
 	delay time.Duration
 }
@@ -184,9 +186,16 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 		a.attempts = map[string]attempt{}
 	}
 	next := a.attempts[due.Spec()].next(outcome, err != nil, time.Now())
-	next.remapped = remapped
+	next.remapped, next.postponed = remapped, verify.PostponementIn(err)
 	a.attempts[due.Spec()] = next
 	return true, err
+}
+
+// repairProblemOf returns why the last turn of a volume has put off its repair, or "".
+func (a *Agent) repairProblemOf(v *agentVolume) string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return messageOf(a.attempts[v.From.Spec()].postponed)
 }
 
 // verifyPart verifies the part of a volume that follows its checkpoint.

@@ -127,7 +127,9 @@ func (w *world) setClock() {
 	}
 	w.note("set the clock of Ceph in %s off by %s", s.Name, ahead)
 	w.hasHadWrongClock = w.hasHadWrongClock || ahead != 0
-	w.hasHadFarClock = w.hasHadFarClock || ahead.Abs() > interval
+	if ahead.Abs() > interval {
+		w.hasHadFarClock, w.settled = true, nil
+	}
 	w.Model.Edit(func() { s.model.ClockAhead = ahead })
 }
 

@@ -76,6 +76,8 @@ type ModelSite struct {
 	// MapOptions are those of the pool, and Mons are the addresses of the mons.
 	MapOptions string
 	Mons       []string
+	// Fullness is that of the OSDs. The zero value has no limits.
+	Fullness rbd.Fullness
 	// HasOldLibrary is true if the script can't take sets.
 	HasOldLibrary bool
 	// LeavesLabels is true if a set leaves its labels behind, as it does if the agent is killed.

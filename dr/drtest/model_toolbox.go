@@ -235,6 +235,8 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return s.MapOptions, nil
 	case "mons":
 		return s.Mons, nil
+	case "fullness":
+		return s.Fullness, nil
 	case "can_take_sets":
 		return !s.HasOldLibrary, nil
 	case "take_set":

@@ -170,6 +170,7 @@ func (f *forcedFailover) warnOfNewest(t *promotion) {
 func (f *forcedFailover) warnOfAll(ctx context.Context, changing, all []*promotion) {
 	showTimes(f.Runner, withEarlierRuns(changing, all))
 	risk.WarnOfPartialGroups(ctx, f.Runner, volume.Destinations(all))
+	risk.WarnOfPointLoss(ctx, f.Runner, volume.Destinations(changing))
 	if !f.wish.IsNewest() {
 		mayBePrimaryInLost := func(t *promotion) bool {
 			return t.Image.Exists() && (t.Peer == nil || t.Peer.Image.IsPrimary())

@@ -345,6 +345,7 @@ func (f *plannedFailover) showAndConfirm(ctx context.Context, moves []*move) err
 		}
 	}
 	leaving := volume.Filter(moves, isLeaving)
+	risk.WarnOfPointLoss(ctx, f.Runner, volume.Destinations(leaving))
 	for _, m := range leaving {
 		if back := m.Reversed(); observe.IsWayClosed(ctx, back) {
 			risks.Insert("closed way back of " + m.From.PoolName)

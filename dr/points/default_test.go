@@ -121,7 +121,7 @@ func TestDefaultPointsYieldToProduction(t *testing.T) {
 		"they stay while there is room":        {after: week - 4*time.Hour, free: 20, want: 3},
 		"they expire by their age":             {after: week - 150*time.Minute, free: 20, want: 2},
 		"the oldest goes at twice the reserve": {free: 19, want: 2},
-		"all go well before the reserve":       {free: 14},
+		"all go below the reserve":             {free: 9},
 		"the user has asked for them since":    {annotation: "24x1h", after: 2 * week, free: 1, want: 3},
 		"they are on hold":                     {annotation: "hold", after: 2 * week, free: 1, want: 3},
 	} {
@@ -130,8 +130,10 @@ func TestDefaultPointsYieldToProduction(t *testing.T) {
 				h := withDefaultPoints(w)
 				w.Command().Must(drtest.ToWest)
 				w.West.AskForPoints(c.annotation)
+				h.OfWest.RunRound()
+				time.Sleep(25 * time.Hour)
 				setFreeSpace(h, c.free)
-				age(w, c.after)
+				age(w, max(0, c.after-25*time.Hour))
 				h.OfWest.RunRound()
 				require.Equal(t, writes[3-c.want:3], labelsOf(h, "a", writes...))
 			})

@@ -117,7 +117,7 @@ func (s *subject) expiry(now time.Time) func(records.Point) bool {
 		switch {
 		case !p.IsFinished():
 			return true
-		case s.policy.Mode == Hold:
+		case s.policy.Mode == Hold, s.policy.Mode != None && s.isJustPromoted(now):
 			return false
 		case s.yieldsToProduction(p) && now.Sub(p.Time) > s.policy.span():
 			return true

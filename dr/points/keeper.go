@@ -30,6 +30,8 @@ type Volume struct {
 	IsFollowing bool
 	// IsPrimary is true if the volume serves production in this cluster.
 	IsPrimary bool
+	// PrimarySince is when the agent first saw that.
+	PrimarySince time.Time
 	// Verification is the last result for the copy, or nil. IsVerified is the result of the function of that name.
 	Verification *volume.Verification
 	IsVerified   bool
@@ -59,6 +61,8 @@ type State struct {
 	DeletedEarly *EarlyDeletion
 	// ExhaustedPool names the pool of the points if that is below its reserve, and the agent may delete nothing more.
 	ExhaustedPool string
+	// AfterPromotion is empty unless a promotion would cost the volume points, because its pool is short of space.
+	AfterPromotion records.PointLoss
 	// NewestSet is the time of the newest set that the copies or the points of the volume's group have, or zero.
 	NewestSet time.Time
 }
@@ -70,6 +74,8 @@ type Keeper struct {
 	WithLock func(ctx context.Context, work func(context.Context, *run.Runner) error) error
 	// Release is the oldest major release of Ceph among the daemons and the agent's library, or zero if it is unknown.
 	Release int
+	// FirstCopies are the copies that the other cluster can't begin for lack of space in this one.
+	FirstCopies []records.SpaceNeed
 
 	memories map[volume.Location]*memory
 	// deletedEarly has the recent early deletions of each volume, and freeing the last one in each data pool.
@@ -104,8 +110,9 @@ type subject struct {
 	blocked error
 	// memory is nil unless the volume should get points.
 	memory *memory
-	// exhaustedPool is as in State.
-	exhaustedPool string
+	// exhaustedPool and afterPromotion are as in State.
+	exhaustedPool  string
+	afterPromotion records.PointLoss
 	// keptSet is the newest whole set that its group has as points, or zero if it has no part of that.
 	keptSet group.Set
 }
@@ -300,7 +307,10 @@ func (s *subject) suspects() []target {
 }
 
 func (s *subject) state(now time.Time) State {
-	state := State{Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool, NewestSet: s.newestSet()}
+	state := State{
+		Points: s.points.Summaries(), ExhaustedPool: s.exhaustedPool, AfterPromotion: s.afterPromotion,
+		NewestSet: s.newestSet(),
+	}
 	if s.IsStandby && s.policyErr != nil {
 		state.IsRequested, state.Problem = true, s.policyErr
 	}

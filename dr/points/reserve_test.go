@@ -106,7 +106,7 @@ func TestStatusShowsTheRoomBeforeEachLimit(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []points.Room{{
 			Cluster: "west", Pool: "pool", Free: 15 << 20, Reserve: 10 << 20,
-			Used: 2 << 20,
+			Stored: 85 << 20, Used: 2 << 20,
 		}},
 			report.Rooms)
 		require.Equal(t, "Pool pool in west has room for 3Mi more before all new recovery points are expendable, and "+

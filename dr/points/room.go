@@ -10,7 +10,6 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -29,6 +28,12 @@ type Room struct {
 	Pool    string `json:"pool"`
 	Free    int64  `json:"freeBytes"`
 	Reserve int64  `json:"reserveBytes"`
+	// Stored is the pool's own data.
+	Stored int64 `json:"storedBytes"`
+	// Nearfull and Backfillfull are the values of Free below which Ceph says so of one of the pool's OSDs. The reserve
+	// doesn't protect those, because other pools can fill them too.
+	Nearfull     int64 `json:"nearfullBelowBytes,omitempty"`
+	Backfillfull int64 `json:"backfillfullBelowBytes,omitempty"`
 	// Used is the allocated size of the volumes that have points in the pool, unless all of those are expendable.
 	Used int64 `json:"usedByVolumesBytes"`
 }
@@ -37,9 +42,18 @@ type Room struct {
 // once.
 func ReadRoom(ctx context.Context, s *volume.Side, existing List) (Room, error) {
 	pool := dataPoolOf(s, existing)
-	space, err := observe.Once(s, "space for points in "+pool,
-		func() (rbd.Space, error) { return s.Pool().FreeSpaceIn(ctx, pool) })
-	room := Room{Cluster: s.Cluster.Name, Pool: pool, Free: space.Available, Reserve: space.Capacity / reserveDivisor}
+	room, err := observe.Once(s, "room for points in "+pool, func() (Room, error) {
+		room := Room{Cluster: s.Cluster.Name, Pool: pool}
+		space, err := s.Pool().FreeSpaceIn(ctx, pool)
+		if err != nil {
+			return room, err
+		}
+		osds, err := s.Pool().Fullness(ctx, pool)
+		room.Free, room.Stored = space.Available, max(0, space.Capacity-space.Available)
+		room.Reserve = space.Capacity / reserveDivisor
+		room.Nearfull, room.Backfillfull = osds.FreeAt(osds.Nearfull, room.Free), osds.FreeAt(osds.Backfillfull, room.Free)
+		return room, err
+	})
 	return room, s.Cluster.Unreadable("read the free space", err)
 }
 
@@ -51,17 +65,28 @@ func dataPoolOf(s *volume.Side, existing List) string {
 	return cmp.Or(s.Image.DataPool, s.PoolName)
 }
 
+// Floor is the free space that work which nobody has asked for leaves alone.
+func (r Room) Floor() int64 { return max(r.Reserve, r.Backfillfull) }
+
+// IsNearfull returns whether one of the pool's OSDs is nearfull.
+func (r Room) IsNearfull() bool { return r.Free < r.Nearfull }
+
 // BeforeExpendable returns how much more the pool can store until all new points are expendable. It can be negative.
-func (r Room) BeforeExpendable() int64 { return r.BeforeDeletion() - r.Used }
+func (r Room) BeforeExpendable() int64 { return r.Free - r.Floor() - r.Used }
 
 // BeforeDeletion returns how much more the pool can store until points are deleted early. It is negative beyond that.
 func (r Room) BeforeDeletion() int64 { return r.Free - r.Reserve }
 
 // String says how far the pool is from each of the two limits.
 func (r Room) String() string {
+	if r.IsNearfull() {
+		return fmt.Sprintf("An OSD of pool %s in %s is nearfull, so only namespaces with the annotation %s get new "+
+			"recovery points, and the expendable ones of the others are deleted early.", r.Pool, r.Cluster,
+			v1alpha1.RecoveryPointsAnnotation)
+	}
 	return fmt.Sprintf("Pool %s in %s has room for %s more before all new recovery points are expendable, and for %s "+
 		"before points are deleted early.", r.Pool, r.Cluster, volume.FormatBytes(max(0, r.BeforeExpendable())),
-		volume.FormatBytes(max(0, r.BeforeDeletion())))
+		volume.FormatBytes(max(0, r.Free-max(r.Reserve, r.Nearfull))))
 }
 
 // UsedSize returns the allocated size that the volume of these points had when the agent last took one. It is zero if
@@ -70,6 +95,10 @@ func (l List) UsedSize() int64 {
 	if !slices.ContainsFunc(l, isGuaranteed) {
 		return 0
 	}
+	return l.lastUsed()
+}
+
+func (l List) lastUsed() int64 {
 	for _, p := range slices.Backward(l) {
 		if isOfAgent(p) {
 			return p.Used
@@ -115,7 +144,7 @@ func (l *ledger) admit(ctx context.Context, batch []choice) (admission, error) {
 		if rooms[i], err = ReadRoom(ctx, s, batch[i].points); err != nil {
 			return err
 		}
-		if err := rooms[i].checkReserve(); err != nil {
+		if err := rooms[i].checkTakes(batch[i].policy); err != nil {
 			return err
 		}
 		space, err := s.Pool().Space(ctx, s.OpenName())
@@ -128,7 +157,7 @@ func (l *ledger) admit(ctx context.Context, batch []choice) (admission, error) {
 	return l.book(batch, rooms, used)
 }
 
-// book makes the points of a batch expendable, unless their pools could keep the reserve if all volumes with guaranteed
+// book makes the points of a batch expendable, unless their pools would stay above their Floor if all volumes with guaranteed
 // points were overwritten. It refuses them if a pool has too many. rooms and used have an element for each point.
 func (l *ledger) book(batch []choice, rooms []Room, used []int64) (admission, error) {
 	l.mu.Lock()
@@ -158,9 +187,16 @@ func (l *ledger) book(batch []choice, rooms []Room, used []int64) (admission, er
 	return admission{used: used, isExpendable: isExpendable}, nil
 }
 
-// checkReserve refuses a new point if the pool has less than its reserve free.
-func (r Room) checkReserve() error {
-	if r.BeforeDeletion() >= 0 {
+// checkTakes refuses a new point if the pool has less than its reserve free, and one that nobody has asked for if the
+// pool is nearfull.
+func (r Room) checkTakes(p Policy) error {
+	switch {
+	case r.BeforeDeletion() < 0:
+	case r.IsNearfull() && p.Mode == Default:
+		return obstacle.Refuse("no recovery point is taken, because an OSD of pool %s is nearfull. Add capacity, or "+
+			"ask for points despite that with the annotation %s of the namespace (%s)", r.Pool,
+			v1alpha1.RecoveryPointsAnnotation, Page+"#space")
+	default:
 		return nil
 	}
 	return obstacle.Refuse("no recovery point is taken, because pool %s has only %s free, which is less than its "+

@@ -3,10 +3,12 @@ package protect
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -49,10 +51,29 @@ func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.
 	if total := demands.Size(); total > size {
 		others = ", of which other new copies need " + volume.FormatBytes(total-size)
 	}
-	return obstacle.Refuse("its data needs %s in %s, but pool %s there has only %s free%s. Add capacity, or raise "+
-		"the pool's quota. Discarded copies count as used while they are in the trash, and volume status shows them",
+	refusal := obstacle.Refuse("its data needs %s in %s, but pool %s there has only %s free%s. Add capacity, or raise "+
+		"the pool's quota. Discarded copies and recovery points count as used, and volume status shows them. For a PVC "+
+		"that is labeled for protection, the volume agent deletes expendable points if that makes it fit",
 		volume.FormatBytes(size), copies[len(copies)-1].To.Cluster.Name, free.DataPool,
 		volume.FormatBytes(free.Available), others)
+	if next := copies[len(copies)-1]; next.To == next.From {
+		return refusal
+	}
+	return spaceError{refusal, records.SpaceNeed{Pool: free.DataPool, Bytes: demands.NeededFree()}}
+}
+
+type spaceError struct {
+	error
+
+	need records.SpaceNeed
+}
+
+func (e spaceError) Unwrap() error { return e.error }
+
+// SpaceNeedOf returns what a first copy needs in the receiving cluster, if that is why it was refused, or else zero.
+func SpaceNeedOf(err error) records.SpaceNeed {
+	refusal, _ := errors.AsType[spaceError](err)
+	return refusal.need
 }
 
 // freeSpaceForCopy returns the free space of the pool in which the receiving cluster would store the data.

@@ -44,6 +44,13 @@ type Image struct {
 	// FirstCopy is nil unless the other cluster is receiving its first copy.
 	FirstCopy *progress.Estimate `json:"firstCopy,omitempty"`
 
+	// PrimarySince is when the agent first saw the image primary, and is zero for a copy.
+	PrimarySince time.Time `json:"primarySince,omitzero"`
+	// RepairProblem says why the agent puts off the repair of the copy in the other cluster.
+	RepairProblem string `json:"repairProblem,omitempty"`
+
+	// PointLoss is empty unless a promotion of the copy would cost it recovery points.
+	PointLoss PointLoss `json:"pointLoss,omitempty"`
 	// HasStandby is true if a pod could use the copy after a failover.
 	HasStandby bool `json:"hasStandby,omitempty"`
 	// Problem has the faults in this cluster that the other agent can't see for itself, and NotChecked what this agent
@@ -58,6 +65,15 @@ type Image struct {
 	CannotKeepPoints bool   `json:"cannotKeepPoints,omitempty"`
 	Group            Group  `json:"group,omitzero"`
 }
+
+// PointLoss says when a volume begins to lose recovery points after its promotion.
+type PointLoss string
+
+// The values of PointLoss.
+const (
+	AtOnce    PointLoss = "at-once"
+	AfterADay PointLoss = "after-a-day"
+)
 
 // ImageIn returns the record for the image with this name and global ID from the omap of Images or PeerImages, or the
 // zero record.

@@ -17,6 +17,14 @@ type Claim struct {
 	Image string `json:"image,omitempty"`
 	// Refusal says why the volume agent doesn't protect the PVC, although it asks for that.
 	Refusal string `json:"refusal,omitempty"`
+	// Needs is zero unless the reason is a lack of space in the other cluster.
+	Needs SpaceNeed `json:"needs,omitzero"`
+}
+
+// SpaceNeed is the free space that a first copy needs in a data pool of the receiving cluster.
+type SpaceNeed struct {
+	Pool  string `json:"pool"`
+	Bytes int64  `json:"bytes"`
 }
 
 // ImageClaim is a PVC with the fields of its record. If it comes from a record, it only has its name and its labels.
@@ -26,6 +34,7 @@ type ImageClaim struct {
 	// Image is zero unless the PVC is known to have an RBD image. Its RookNamespace isn't set.
 	Image   volume.Location
 	Refusal string
+	Needs   SpaceNeed
 }
 
 // ClaimOf returns the PVC of a side, with its image.
@@ -61,7 +70,7 @@ func WithMissingClaims(stored Omap, namespace string, claims []ImageClaim) Omap 
 	maps.Copy(changed, stored)
 	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
 	for _, claim := range claims {
-		record := Claim{Labels: claim.Labels, Refusal: claim.Refusal}
+		record := Claim{Labels: claim.Labels, Refusal: claim.Refusal, Needs: claim.Needs}
 		if claim.Image.ImageName != "" {
 			record.Image = claim.Image.Spec()
 		}

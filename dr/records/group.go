@@ -38,8 +38,8 @@ type SeenSets struct {
 
 // Group is what the volume agent of a cluster knows about the consistency group of a volume.
 type Group struct {
-	// Annotation is the value of ConsistencyGroupAnnotation in that cluster. The other fields are only set for a
-	// volume that is in a group.
+	// Annotation is the value of ConsistencyGroupAnnotation in that cluster. Except for Failed and Seen, the other
+	// fields are only set for a volume that is in a group.
 	Annotation string `json:"annotation,omitempty"`
 
 	// Where the volume is primary, Refusal says why it can't be in a set until somebody acts. Skipped says why the last

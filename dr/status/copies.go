@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -208,6 +209,12 @@ func checkVerification(v *verdict) {
 	v.Verification = &last
 	if last.Result == volume.Different {
 		v.add(last.CheckNotDamaged())
+		for _, s := range v.seen.Sites {
+			if why := s.Agent.Record.RepairProblem; why != "" && !s.Agent.IsSilent {
+				v.addProblem("the volume agent in %s waits with the repair, because %s. Add capacity there, or repair "+
+					"it yourself", s.Cluster.Name, records.QuoteAgent(why))
+			}
+		}
 		return
 	}
 	if last.TrimmedBytes > 0 {

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -10,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/mapping"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -65,6 +67,33 @@ func checkRepairSpace[V Item](ctx context.Context, volumes []V) error {
 		}
 	}
 	return nil
+}
+
+// checkFloor puts off a repair that nobody has asked for, if production may need its space.
+func checkFloor[V Item](ctx context.Context, volumes []V) error {
+	for _, item := range volumes {
+		t := item.GetTask()
+		room, err := points.ReadRoom(ctx, t.From, nil)
+		if err != nil {
+			return err
+		}
+		if room.Free-t.repairSize < room.Floor() {
+			return postponement{obstacle.Refuse("the repair can take %s, and pool %s has %s free, of which it has to "+
+				"leave %s", volume.FormatBytes(t.repairSize), room.Pool, volume.FormatBytes(room.Free),
+				volume.FormatBytes(room.Floor()))}
+		}
+	}
+	return nil
+}
+
+type postponement struct{ error }
+
+func (e postponement) Unwrap() error { return e.error }
+
+// PostponementIn returns the part of an error that says why an unattended repair has to wait, or nil.
+func PostponementIn(err error) error {
+	found, _ := errors.AsType[postponement](err)
+	return found.error
 }
 
 // unprovenKind describes a volume that may only be repaired while it is unused, such as "a clone", and returns "" for

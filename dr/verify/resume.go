@@ -52,7 +52,9 @@ func (o Resumable) Advance(ctx context.Context, r *run.Runner, v *volume.Volume)
 	t := &Task{Volume: v, detail: o.detail(), part: &part{
 		start: start, deadline: time.Now().Add(partDuration), checkUndisturbed: o.CheckUndisturbed,
 	}}
-	sequence := Sequence[*Task]{Runner: r, Options: o.Options, Locking: LockEachWrite, IsIndependent: true}
+	sequence := Sequence[*Task]{
+		Runner: r, Options: o.Options, Locking: LockEachWrite, IsIndependent: true, IsUnattended: true,
+	}
 	run.Steps(ctx, r, []*Task{t}, sequence.Steps())
 	err = r.Report().Err()
 

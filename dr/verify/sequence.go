@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -107,6 +108,8 @@ type Sequence[V Item] struct {
 	// PostponesUnproven leaves out the repairs that aren't known to be safe while the volume is in use, and warns of
 	// them. Otherwise, such a repair is refused if the volume is in use.
 	PostponesUnproven bool
+	// IsUnattended refuses a repair that would take from the reserve of the primary's pool.
+	IsUnattended bool
 }
 
 // write is a step of a repair that changes the primary image.
@@ -175,6 +178,9 @@ func (s Sequence[V]) plan(_ context.Context, v V) error {
 // checkSpace refuses all repairs together. If the volumes are independent, those that need no repair go on.
 func (s Sequence[V]) checkSpace(ctx context.Context, volumes []V) error {
 	err := checkRepairSpace(ctx, volumes)
+	if s.IsUnattended {
+		err = cmp.Or(checkFloor(ctx, volumes), err)
+	}
 	if !s.IsIndependent {
 		return err
 	}

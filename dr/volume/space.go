@@ -25,6 +25,9 @@ func (d Demands) Fit() bool {
 	return share <= maxSpaceShare
 }
 
+// NeededFree returns the free space with which all of the data would fit into one pool.
+func (d Demands) NeededFree() int64 { return int64(float64(d.Size())/maxSpaceShare) + 1 }
+
 // Size returns the size of all data in bytes.
 func (d Demands) Size() int64 {
 	var size int64

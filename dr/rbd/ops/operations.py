@@ -8,14 +8,15 @@ The docstring of an operation that writes says what it writes, in which order, a
 the sudden end of this process, for example because its pod is deleted. If only the caller goes away, the operations
 that have started run to their end, unless they call fail_if_caller_is_gone.
 """
-from ops import (clones, failover, fallbacks, fencing, images, mapping, mirror_status, mirroring, objects, omaps,
-                 peer_keys, pools, preflight, progress, removal, restore, restrictions, sets, transport, undeletion,
-                 verify)
+from ops import (clones, failover, fallbacks, fencing, fullness, images, mapping, mirror_status, mirroring, objects,
+                 omaps, peer_keys, pools, preflight, progress, removal, restore, restrictions, sets, transport,
+                 undeletion, verify)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
 
     pools.command, pools.mons, pools.pool_id, pools.data_pool_for, pools.pool_space, pools.free_space, pools.space,
+    fullness.fullness,
 
     omaps.omap, omaps.whole_omap, omaps.omap_part, omaps.set_omap, omaps.remove_object,
 
