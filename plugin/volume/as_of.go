@@ -2,6 +2,7 @@ package volume
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -41,56 +42,28 @@ func (f *asOfFlag) Set(text string) (err error) {
 
 const timeExamples = "such as 2027-01-31T14:00:00Z, '2027-01-31 15:00 +01:00', or 2h for two hours ago"
 
-var (
-	// namedOffset is an offset with the name of a zone before or after it, which adds nothing.
-	namedOffset = regexp.MustCompile(`(?:UTC|GMT)([+-]\d)|([+-]\d{4}) [A-Z]+$`)
-	utcName     = regexp.MustCompile(`(\d) ?(UTC|GMT)\b`)
-	zoneSuffix  = regexp.MustCompile(`(:\d\d(?:[.,]\d+)?) (Z|[+-]\d)`)
-	days        = regexp.MustCompile(`^(\d{1,4})d`)
-	// anyZone and anyClock only choose the cause in an error.
-	anyZone  = regexp.MustCompile(`\d:\d\d(?:[.,]\d+)? ?[A-Z]{3,5}\b`)
-	anyClock = regexp.MustCompile(`^\d{4}-\d\d-\d\d([T ]\d\d?:\d\d(:\d\d([.,]\d+)?)?)?$`)
-)
+var days = regexp.MustCompile(`^(\d{1,4})d`)
 
-// timeLayouts are those of RFC 3339, databases, mail and HTTP, date and Git. A zone is never separated from its time.
-var timeLayouts = []string{
-	"2006-01-02T15:04:05ZONE", "2006-01-02T15:04ZONE", "2006-01-02 15:04:05ZONE", "2006-01-02 15:04ZONE",
-	"Mon, 2 Jan 2006 15:04:05ZONE", "Mon Jan 2 15:04:05ZONE 2006", "Mon Jan 2 15:04:05 2006 ZONE",
-}
-
-// parseAsOf reads a time as people type and paste it. It needs a zone that has one meaning, because a guess would
-// choose a recovery point that is hours off. An empty text is an error, so that an unset variable in a script doesn't
-// select the newest data, which is what the user wants to avoid.
+// parseAsOf reads a time as people type and paste it. An empty text is an error, so that an unset variable in a script
+// doesn't select the newest data, which is what the user wants to avoid.
 func parseAsOf(text string, now time.Time) (state.Wish, error) {
-	typed := strings.Trim(strings.Join(strings.Fields(text), " "), `"'.,`)
-	text = strings.ToUpper(typed)
-	ago, isRelative := parseAgo(strings.ToLower(text))
-	if isRelative && !strings.Contains(typed, "M") {
-		return state.Wish{AsOf: now.Add(-ago).UTC().Truncate(time.Second), Ago: ago}, nil
-	}
-	plain := namedOffset.ReplaceAllString(text, "$1$2")
-	plain = zoneSuffix.ReplaceAllString(utcName.ReplaceAllString(plain, "${1}Z"), "$1$2")
-	for _, layout := range timeLayouts {
-		for _, zone := range []string{"Z07:00", "Z0700", "Z07"} {
-			if at, err := time.Parse(strings.Replace(layout, "ZONE", zone, 1), plain); err == nil && !at.IsZero() {
-				return state.Wish{AsOf: at.UTC()}, nil
-			}
-		}
-	}
-	cause := "this isn't a time that we can read"
-	switch {
+	text = strings.Trim(strings.Join(strings.Fields(text), " "), `"'.,`)
+	var at time.Time
+	var err error
+	switch ago, isRelative := parseAgo(strings.ToLower(text)); {
 	case text == "":
-		cause = "it is empty"
+		err = errors.New("it is empty")
+	case isRelative && strings.Contains(text, "M"):
+		err = errors.New("a capital M could mean months, so write m for minutes")
 	case isRelative:
-		cause = "M could mean months, so write m for minutes"
-	case strings.Contains(text, "/"):
-		cause = "the order of day and month in this date is ambiguous"
-	case anyClock.MatchString(text):
-		cause = "this time has no zone"
-	case anyZone.MatchString(plain):
-		cause = "an abbreviation can stand for several zones, so only UTC and GMT are accepted"
+		return state.Wish{AsOf: now.Add(-ago).UTC().Truncate(time.Second), Ago: ago}, nil
+	default:
+		at, err = parseInstant(text)
 	}
-	return state.Wish{}, errors.New(cause + ". Use a time with its offset from UTC, " + timeExamples)
+	if err != nil {
+		return state.Wish{}, fmt.Errorf("%w. Use a time with its offset from UTC, %s", err, timeExamples)
+	}
+	return state.Wish{AsOf: at.UTC()}, nil
 }
 
 // parseAgo reads a positive duration such as 90m, 1d12h or "2h ago".

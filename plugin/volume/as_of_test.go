@@ -39,3 +39,40 @@ func TestAsOfNeverGuesses(t *testing.T) {
 		assert.ErrorContains(t, err, "such as 2027-01-31T14:00:00Z", text)
 	}
 }
+
+func TestAsOfTakesNamedZonesAndSlashes(t *testing.T) {
+	for _, text := range []string{
+		"2027-01-31 15:00 Europe/Berlin", "2027-01-31T15:00:00+01:00[Europe/Berlin]", "2027/01/31 14:00:00 UTC",
+		"2027-01-31T14:00:00Z[Europe/Berlin]", "2027-01-31T15:00[Europe/Berlin]", "2027-01-31T14:00Z[UTC]",
+		"2027/1/31 11:00 America/Argentina/Buenos_Aires", "2027.01.31 14:00 Etc/UTC", "2027-01-31 13:00 Etc/GMT+1",
+		"2027-01-31 15:00:00 (Europe/Berlin)",
+	} {
+		wish, err := parseAsOf(text, time.Now())
+		if assert.NoError(t, err, text) {
+			assert.Equal(t, time.Date(2027, 1, 31, 14, 0, 0, 0, time.UTC), wish.AsOf, text)
+		}
+	}
+}
+
+func TestRefusedTimeNamesItsFault(t *testing.T) {
+	for text, cause := range map[string]string{
+		"2027-01-31 15:00 Europe/Berlim":           `no time zone "Europe/Berlim"`,
+		"2027-07-31T15:00:00+01:00[Europe/Berlin]": "the offset is +01:00, but Europe/Berlin has +02:00",
+		"2027-10-31 02:30 Europe/Berlin":           "2027-10-31T02:30:00+02:00 or 2027-10-31T02:30:00+01:00",
+		"2027-03-28 02:30 Europe/Berlin":           "skip this time",
+		"2027/01/31 14:00:00":                      "has no zone",
+		"Fri Jan 8 14:00:00 2027":                  "has no zone",
+		"2027/01/31 14:00 CET":                     "several zones",
+		"2027/02/30 14:00 UTC":                     "its day is out of range",
+		"2027-01-31 25:00 Europe/Berlin":           "its hour is out of range",
+		"2027-01-31 Europe/Berlin":                 "no time of day.",
+		"31/01/2027 14:00 UTC":                     "begin with the four digits of the year",
+		"01.02.2027 14:00 UTC":                     "ambiguous",
+		"14:00 UTC":                                "no date",
+		"2027-01-31 3:00 PM UTC":                   "AM or PM",
+		"n/a":                                      "can read",
+	} {
+		_, err := parseAsOf(text, time.Now())
+		assert.ErrorContains(t, err, cause, text)
+	}
+}
