@@ -17,7 +17,8 @@ func Command() *cobra.Command {
 			"back.\n" +
 			"Each command takes the kubeconfig contexts of two clusters whose pools are already connected. " +
 			"Select PVCs by name, by label with -l, for a whole namespace with --all, or for the whole cluster with " +
-			"-A. You can also write a PVC as NAMESPACE/PVC, or name its PersistentVolume as pv/NAME. A command " +
+			"-A. You can also write a PVC as NAMESPACE/PVC, or name its PersistentVolume as pv/NAME. Names " +
+			"such as persistentvolumeclaim/NAME, which kubectl prints, work too. A command " +
 			"fails if it has to skip a volume that you have named.\n" +
 			"The commands run with your own permissions and need Rook's toolbox. If one is interrupted, you can " +
 			"safely run it again. Only one command can change a volume at a time. They never stop or start your " +

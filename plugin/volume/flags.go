@@ -102,7 +102,8 @@ func (o *volumeOptions) selectionIn(contexts, names []string) (s pvc.Selection, 
 			"such as 2m", o.requestTimeout)
 	}
 	var named string
-	if named, s.Names, err = parseNames(names, o.namespace); err != nil {
+	isNamespace := func(prefix string) bool { return o.meansNamespace(contexts, prefix) }
+	if named, s.Names, err = parseNames(names, o.namespace, isNamespace); err != nil {
 		return s, err
 	}
 	// NAMESPACE/PVC is what the commands print with -A, so the user is likely to leave that flag in.

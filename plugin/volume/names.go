@@ -1,25 +1,52 @@
 package volume
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 )
 
-// parseNames turns the arguments PVC, NAMESPACE/PVC and pv/NAME into the names of a pvc.Selection. flag is the value of
-// -n. The returned namespace is empty unless one of the arguments has it.
-func parseNames(args []string, flag string) (namespace string, names []string, _ error) {
+// claimKinds and volumeKinds are the words that kubectl takes for a PVC and for a PersistentVolume.
+var (
+	claimKinds  = []string{"pvc", "pvcs", "persistentvolumeclaim", "persistentvolumeclaims"}
+	volumeKinds = []string{"pv", "pvs", "persistentvolume", "persistentvolumes"}
+)
+
+// namespaceTimeout is how long a cluster has to say whether it has a namespace. It may be down.
+const namespaceTimeout = 3 * time.Second
+
+// parseNames turns the arguments PVC, NAMESPACE/PVC and KIND/NAME into the names of a pvc.Selection. flag is the value
+// of -n, and isNamespace decides about a prefix that can be a kind or a namespace. The returned namespace is empty
+// unless one of the arguments has it.
+func parseNames(args []string, flag string, isNamespace func(string) bool) (namespace string, names []string, _ error) {
+	namespaces := map[string]bool{"pv": false, "persistentvolume": false}
+	isKind := func(prefix string, kinds []string) bool {
+		if !slices.Contains(kinds, strings.ToLower(prefix)) {
+			return false
+		}
+		if _, isKnown := namespaces[prefix]; !isKnown {
+			namespaces[prefix] = isNamespace(prefix)
+		}
+		return !namespaces[prefix]
+	}
 	unqualified := ""
 	for _, arg := range args {
 		switch prefix, name, hasPrefix := strings.Cut(arg, "/"); {
 		case !hasPrefix:
 			names, unqualified = append(names, arg), arg
-		case prefix+"/" == pvc.VolumePrefix || prefix == "persistentvolume":
-			// The long form is how kubectl get -o name prints a PersistentVolume.
-			names = append(names, pvc.VolumePrefix+name)
 		case prefix == "" || name == "" || strings.Contains(name, "/"):
 			return "", nil, fmt.Errorf("%q isn't the name of a volume. Use PVC, NAMESPACE/PVC or pv/NAME", arg)
+		case isKind(prefix, volumeKinds):
+			names = append(names, pvc.VolumePrefix+name)
+		case isKind(prefix, claimKinds):
+			names, unqualified = append(names, name), name
 		case flag != "" && prefix != flag:
 			return "", nil, fmt.Errorf("%s isn't in namespace %s, which -n selects", arg, flag)
 		case namespace != "" && prefix != namespace:
@@ -34,4 +61,31 @@ func parseNames(args []string, flag string) (namespace string, names []string, _
 			namespace)
 	}
 	return namespace, names, nil
+}
+
+// meansNamespace returns whether a prefix such as pvc is the name of a namespace, as opposed to a kind. -n settles
+// that. Otherwise, it is a namespace if one of the clusters has it.
+func (o *volumeOptions) meansNamespace(contexts []string, prefix string) bool {
+	if o.namespace != "" {
+		return prefix == o.namespace
+	}
+	// NAMESPACE/PVC is what the commands print with -A, and kubectl never prints the short form of a kind.
+	if o.allNamespaces && prefix == "pvc" {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), namespaceTimeout)
+	defer cancel()
+	answers := make(chan bool, len(contexts))
+	for _, name := range contexts {
+		c, _, err := plainClients(o.TwoContexts, name, namespaceTimeout)
+		go func() {
+			answers <- err == nil && c.Get(ctx, client.ObjectKey{Name: prefix}, &corev1.Namespace{}) == nil
+		}()
+	}
+	for range contexts {
+		if <-answers {
+			return true
+		}
+	}
+	return false
 }

@@ -1,6 +1,9 @@
 package volume
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,7 +25,13 @@ func TestPVCsCanBeNamedAsTheyArePrinted(t *testing.T) {
 		"shop/data blog/data":                  "once for shop and once for blog",
 		"shop/data logs":                       "Write shop/logs",
 		"shop/":                                "isn't the name of a volume",
-		"shop/data --all":                      "exactly one of",
+		"-n shop persistentvolumeclaim/data pvc/logs": "-n shop data logs",
+		"-n shop persistentvolumeclaims/a PVC/b":      "-n shop a b",
+		"-n shop persistentvolumes/one pvs/two":       "-n shop pv/one pv/two",
+		"-n pvc pvc/data":                             "-n pvc data",
+		"-A pvc/data":                                 "-n pvc data",
+		"pv/":                                         "isn't the name of a volume",
+		"shop/data --all":                             "exactly one of",
 	} {
 		var o volumeOptions
 		cmd := &cobra.Command{}
@@ -45,4 +54,33 @@ func TestMistypedContextNamesTheOthers(t *testing.T) {
 	err := o.open("wset").Err
 	require.ErrorIs(t, err, obstacle.ErrNoContext)
 	require.EqualError(t, err, "the kubeconfig has no context wset. Its contexts are east, west")
+}
+
+func TestNamespaceThatIsCalledLikeAKindKeepsItsMeaning(t *testing.T) {
+	answers := map[string]string{
+		"/api":  `{"kind":"APIVersions","versions":["v1"]}`,
+		"/apis": `{"kind":"APIGroupList","groups":[]}`,
+		"/api/v1": `{"kind":"APIResourceList","groupVersion":"v1",` +
+			`"resources":[{"name":"namespaces","kind":"Namespace"}]}`,
+		"/api/v1/namespaces/pvc": `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"pvc"}}`,
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if answers[r.URL.Path] == "" {
+			http.NotFound(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprint(w, answers[r.URL.Path])
+	}))
+	defer server.Close()
+	var o volumeOptions
+	o.addSelection(&cobra.Command{})
+	o.Kubeconfig = filepath.Join(t.TempDir(), "kubeconfig")
+	require.NoError(t, os.WriteFile(o.Kubeconfig, fmt.Appendf(nil, "clusters: [{name: w, cluster: {server: %q}}]\n"+
+		"contexts: [{name: west, context: {cluster: w, namespace: shop}}]", server.URL), 0o600))
+	for name, want := range map[string]string{"pvc/data": "-n pvc data", "persistentvolumeclaim/data": "-n shop data"} {
+		selection, err := o.selection([]string{"east", "west", name})
+		require.NoError(t, err)
+		require.Equal(t, want, strings.Join(selection.Arguments(), " "))
+	}
 }
