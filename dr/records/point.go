@@ -33,8 +33,8 @@ type PointSummary struct {
 	IsExpendable bool `json:"expendable,omitempty"`
 }
 
-// String returns the time of the point for a message, with its marks.
-func (s PointSummary) String() string {
+// Marks returns what sets the point apart from an ordinary one, in a few words each.
+func (s PointSummary) Marks() []string {
 	var marks []string
 	if !s.DiscardedFor.IsZero() {
 		marks = append(marks, "discarded by --as-of")
@@ -48,6 +48,12 @@ func (s PointSummary) String() string {
 	if s.UncheckedRelease != 0 {
 		marks = append(marks, fmt.Sprintf("Ceph %d not checked", s.UncheckedRelease))
 	}
+	return marks
+}
+
+// String returns the time of the point for a message, with its marks.
+func (s PointSummary) String() string {
+	marks := s.Marks()
 	if len(marks) == 0 {
 		return s.DataTime.String()
 	}
