@@ -8,6 +8,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
+	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // agentSilence is the age of its heartbeat at which an agent counts as stopped, as in the alert VolumeAgentMissing.
@@ -25,6 +26,17 @@ func readTools(ctx context.Context, s *Site) {
 	if found, err := Preflight(ctx, s.Side); err == nil {
 		s.ToolboxFault = found.ImageFault()
 	}
+}
+
+// LastHeardFromPeer returns when the volume agent of the sides' cluster last read one of their pools in the other
+// cluster, or zero if that is unknown.
+func LastHeardFromPeer(ctx context.Context, sides []*volume.Side) (heard time.Time) {
+	for _, s := range sides {
+		// The time only adds to a message, so a pool that can't be read just doesn't count.
+		stored, _ := Omap(ctx, s, records.Heartbeats.Object)
+		heard = latest(heard, records.Heartbeats.Lookup(stored, "").PeerRead)
+	}
+	return heard
 }
 
 // CheckAgent refuses a volume that no agent looks after in this site, so that nothing would find damage in its copy.

@@ -115,9 +115,12 @@ func (r *Reading) readObjects(ctx context.Context) error {
 		recorded := records.Heartbeats.Lookup(pool.Records, "")
 		pool.Heartbeat = records.Heartbeat{
 			Time: r.Time.UTC(), MirrorState: state, MirrorRestarted: latest(restarted, recorded.MirrorRestarted),
+			PeerRead: recorded.PeerRead,
 		}
 		if pool.PeerErr != nil {
 			pool.Heartbeat.PeerProblem = pool.PeerErr.Error()
+		} else {
+			pool.Heartbeat.PeerRead = pool.Heartbeat.Time
 		}
 	}
 	return err

@@ -28,6 +28,8 @@ type Heartbeat struct {
 	GuardProblem string `json:"guardProblem,omitempty"`
 	// PeerProblem says why the agent couldn't read the pool in the other cluster, without which it verifies nothing.
 	PeerProblem string `json:"peerProblem,omitempty"`
+	// PeerRead is when the agent last could read that pool, by its own clock. It is zero if that is unknown.
+	PeerRead time.Time `json:"peerRead,omitzero"`
 	// ImageFault is the result of rbd.Preflight.ImageFault for the agent's container.
 	ImageFault string `json:"imageFault,omitempty"`
 }
