@@ -24,6 +24,17 @@ func ScalableOwner(pod corev1.Pod) string {
 	return ""
 }
 
+// WorkloadOf returns what has to be stopped for a pod to stay away, such as "Deployment web" or "pod debug".
+func WorkloadOf(pod corev1.Pod) string {
+	if scalable := ScalableOwner(pod); scalable != "" {
+		return scalable
+	}
+	if owner := metav1.GetControllerOf(&pod); owner != nil {
+		return describeOwner(*owner)
+	}
+	return "pod " + pod.Name
+}
+
 // DescribeRemap says how to make the nodes map the volume again, in a sentence without a period. Deleting a pod isn't
 // enough, because the kubelet keeps the mapping if the next pod comes soon.
 func (v *Volume) DescribeRemap(pods []corev1.Pod) string {
@@ -32,11 +43,9 @@ func (v *Volume) DescribeRemap(pods []corev1.Pod) string {
 		if !v.IsUsedBy(pod) {
 			continue
 		}
-		step := "stop pod " + pod.Name
+		step := "stop " + WorkloadOf(pod)
 		if scalable := ScalableOwner(pod); scalable != "" {
 			step = "scale " + scalable + " to 0"
-		} else if owner := metav1.GetControllerOf(&pod); owner != nil {
-			step = "stop " + describeOwner(*owner)
 		}
 		steps = append(steps, step)
 	}

@@ -72,6 +72,8 @@ type Report struct {
 	HasWritten bool
 	// HasExplained is true if the command has already told the user how to finish it.
 	HasExplained bool
+	// IsInUse is true if a dry run has found workloads that have to stop before the real one.
+	IsInUse bool
 	// Unready are the namespaces in which a failover has left protected PVCs that pods can't mount, in ascending order.
 	Unready []string
 }
@@ -141,7 +143,7 @@ func resultOf(v *volume.Volume, isDryRun bool) Result {
 func (r *Runner) Report() Report {
 	report := Report{
 		Notes: r.notes, Errors: r.errs, HasWritten: r.hasSentWrite.Load(), HasExplained: r.hasExplained,
-		Unready: r.Unready,
+		Unready: r.Unready, IsInUse: r.isInUse,
 	}
 	for _, v := range r.Volumes {
 		report.Results = append(report.Results, resultOf(v, r.DryRun))

@@ -54,6 +54,8 @@ type Runner struct {
 	unanswered   sync.Map
 	hasSentWrite atomic.Bool
 	hasExplained bool
+	// isInUse is true once a dry run has listed workloads that have to stop.
+	isInUse bool
 	// written has the volumes to which a write has been sent.
 	written sync.Map
 	// abort cancels the context of the command.

@@ -25,8 +25,13 @@ func AwaitUnused(ctx context.Context, r *Runner, sides []*volume.Side) error {
 
 // AwaitUnusedWithin is like AwaitUnused, but has its own timeout instead of that of the command.
 func AwaitUnusedWithin(ctx context.Context, r *Runner, timeout time.Duration, sides []*volume.Side) error {
+	return AwaitInRounds(ctx, r, timeout, sides, newUnusedCheck(ctx, r, sides))
+}
+
+// newUnusedCheck returns the rounds of AwaitUnused.
+func newUnusedCheck(ctx context.Context, r *Runner, sides []*volume.Side) func() func(*volume.Side) error {
 	var retried sync.Map
-	return AwaitInRounds(ctx, r, timeout, sides, func() func(*volume.Side) error {
+	return func() func(*volume.Side) error {
 		read := map[*volume.Inventory]func() (observe.Users, error){}
 		for _, s := range sides {
 			read[s.Cluster] = sync.OnceValues(func() (observe.Users, error) {
@@ -58,7 +63,7 @@ func AwaitUnusedWithin(ctx context.Context, r *Runner, timeout time.Duration, si
 			}
 			return observe.CheckNoClient(ctx, s)
 		}
-	})
+	}
 }
 
 // AttachedError returns the pending error for a volume that is still attached to a node.
