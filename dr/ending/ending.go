@@ -50,7 +50,11 @@ func Of(o run.Options, report run.Report, hook Hook) advice.Text {
 	hasFailed := report.Err() != nil
 	switch {
 	case o.DryRun && !hasFailed && count(report, run.Planned) > 0:
-		return o.Command.Replace(" --dry-run", "").After("This was a dry run, so nothing has changed. To go ahead, run")
+		next := "To go ahead, run"
+		if report.IsInUse {
+			next = "To go ahead, stop the application, and then run"
+		}
+		return o.Command.Replace(" --dry-run", "").After("This was a dry run, so nothing has changed. " + next)
 	case report.HasExplained:
 		return advice.Text{}
 	}
