@@ -67,9 +67,9 @@ func (f *forcedFailover) steps() []run.Step[*promotion] {
 		{Name: "list the states", All: f.list, IsIndependent: true},
 		{Name: "check", Each: f.check, IsIndependent: true},
 		{Name: "choose the data", All: f.choose, IsIndependent: true},
-		{Name: "check for pods", All: f.awaitUnused, When: getsAskedPoint, IsIndependent: true},
+		{Name: "check for pods", All: f.checkForPods, When: getsAskedPoint, IsIndependent: true},
 		{Name: "confirm", All: f.showAndConfirm},
-		{Name: "check for pods again", All: f.awaitUnused, When: getsAskedPoint},
+		{Name: "check for pods again", All: f.awaitUnused, When: getsAskedPoint, NeedsWrites: true},
 
 		// rewrite.go: all volumes that go back to a point are hidden, and have that point in their records, before the
 		// first one changes. After a kill, the next run therefore knows of the decision, whatever its arguments are.

@@ -2,12 +2,14 @@ package failover
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
+	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -35,6 +37,15 @@ func (f *forcedFailover) showAndConfirm(ctx context.Context, promotions []*promo
 	if len(changing) > 0 {
 		f.warnOfAll(ctx, changing, promotions)
 	}
+	var loss string
+	if !f.wish.IsNewest() {
+		var goingBack []*delivery
+		for _, t := range changing {
+			goingBack = append(goingBack, &t.delivery)
+		}
+		loss = describeWayBack(goingBack, f.wish.AsOf, time.Now())
+		previewLoss(f.Runner, loss)
+	}
 	cluster := promotions[0].Cluster.Name
 	run.SettleDoubts(f.Runner, promotions, "use these volumes in "+cluster)
 	switch {
@@ -50,11 +61,31 @@ func (f *forcedFailover) showAndConfirm(ctx context.Context, promotions []*promo
 				times = append(times, t.choice.Time)
 			}
 		}
+		heard := observe.LastHeardFromPeer(ctx, volume.Destinations(changing))
+		loss = describeLoss(times, time.Now()) + describeLossUntil(times, heard, f.lost.Name)
+		previewLoss(f.Runner, loss)
 		return f.RequireConfirmation(fmt.Sprintf("%s The application must not serve users in %s, even when that "+
-			"cluster returns. Promote these volumes in %s?", describeLoss(times, time.Now()), f.lost.Name, cluster))
+			"cluster returns. Promote these volumes in %s?", loss, f.lost.Name, cluster))
 	}
-	return f.RequireConfirmation(fmt.Sprintf("The volumes lose everything that was written after their recovery "+
-		"points. Go back to these points in %s?", cluster))
+	return f.RequireConfirmation(fmt.Sprintf("%s Go back to these points in %s?", loss, cluster))
+}
+
+// checkForPods waits until the volumes are unused. A dry run only lists their users.
+func (f *forcedFailover) checkForPods(ctx context.Context, promotions []*promotion) error {
+	if !f.DryRun {
+		return f.awaitUnused(ctx, promotions)
+	}
+	var inLost []*volume.Side
+	for _, t := range promotions {
+		if t.inLost != nil {
+			inLost = append(inLost, t.inLost)
+			// The real run only begins when those pods are gone, and this doubt with them.
+			t.Owner.Doubts = slices.DeleteFunc(t.Owner.Doubts,
+				func(d volume.Doubt) bool { return d.Kind == volume.InUseDoubt })
+		}
+	}
+	_, err := run.ShowWorkloads(ctx, f.Runner, inLost)
+	return errors.Join(err, run.ShowUsers(ctx, f.Runner, volume.Destinations(promotions)))
 }
 
 func (f *forcedFailover) mustAllStop() bool { return !f.wish.IsNewest() && f.Report().Err() != nil }

@@ -20,3 +20,11 @@ func TestLossIsNeverUnderstated(t *testing.T) {
 		require.Contains(t, describeLoss(times, now), "the last "+want+", and possibly more")
 	}
 }
+
+func TestUnknownLastContactIsLeftOut(t *testing.T) {
+	now := time.Now()
+	times := []rbd.DataTime{{Time: now.Add(-10 * time.Minute)}, {Time: now}}
+	require.Empty(t, describeLossUntil(times, time.Time{}, "east"))
+	require.Empty(t, describeLossUntil(times, now.Add(-time.Hour), "east"), "data has arrived since")
+	require.Contains(t, describeLossUntil(times, now.Add(-time.Minute), "east"), "about 10 minutes.")
+}

@@ -164,6 +164,9 @@ func checkBothWays(ctx context.Context, t *restoreTask) error {
 }
 
 func (f *restorer) awaitUnused(ctx context.Context, tasks []*restoreTask) error {
+	if f.DryRun {
+		return run.ShowUsers(ctx, f.Runner, volume.Sources(tasks))
+	}
 	return run.AwaitUnused(ctx, f.Runner, volume.Sources(tasks))
 }
 
@@ -187,13 +190,13 @@ func (f *restorer) showAndConfirm(ctx context.Context, tasks []*restoreTask) err
 		showTimes(f.Runner, changing)
 		risk.WarnOfPartialGroups(ctx, f.Runner, volume.Destinations(tasks))
 	}
+	loss := describeWayBack(changing, f.wish.AsOf, time.Now())
+	previewLoss(f.Runner, loss)
 	if run.SettleDoubts(f.Runner, tasks, "restore these volumes"); f.Report().Err() != nil {
 		return errNotForAll
 	}
 	if len(changing) > 0 {
-		err := f.RequireConfirmation(fmt.Sprintf("The volumes lose everything that was written after their recovery "+
-			"points. Restore them in %s?", f.home))
-		if err != nil {
+		if err := f.RequireConfirmation(fmt.Sprintf("%s Restore them in %s?", loss, f.home)); err != nil {
 			return err
 		}
 	}
