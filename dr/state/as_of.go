@@ -132,7 +132,7 @@ func doubtUnlessOneSet(n *Namespace, choices []Choice) {
 	for i, c := range choices {
 		if isInSet := fitsAnyway && !c.Set.IsZero() && c.Set.Equal(main); c.GoesBack() && !isInSet && !isDiscarded(c) {
 			choices[i].addDoubt(volume.Doubt{
-				Kind: volume.NoSetDoubt, Remedy: "volume status -o json shows which points are from a set",
+				Kind: volume.NoSetDoubt, Remedy: "volume status --points shows which points are from a set",
 				Text: fmt.Sprintf("the consistency group %s gets recovery points that aren't from one set, and may "+
 					"not fit together", n.Name),
 			})

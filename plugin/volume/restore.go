@@ -23,6 +23,9 @@ func restoreCommand() *cobra.Command {
 			"The command shows the time of each volume's recovery point, and asks once. The data that it discards " +
 			"becomes a recovery point too, and it prints the command that brings that data back. If any of the " +
 			"volumes has no point, none of them is changed.\n" +
+			"volume status --points lists the times that you can choose. With --dry-run, which works while the " +
+			"application runs, the command shows the points that it would use, how much good data that loses, and " +
+			"the workloads that have to stop.\n" +
 			"The points are in the cluster STANDBY, so both clusters have to work, and the pool has to be mirrored " +
 			"in both directions. The command compares both copies of each volume, and then only sends what differs " +
 			"from the point. If a restore isn't possible, it prints the forced failover that you can use instead.\n" +
@@ -37,7 +40,7 @@ func restoreCommand() *cobra.Command {
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		if asOf.IsNewest() {
 			return run.Report{}, errors.New("choose the time to go back to with --as-of, " + timeExamples +
-				". volume status shows the times of the recovery points")
+				". volume status --points shows the times of the recovery points")
 		}
 		return failover.Restore(ctx, options, o.open(contexts[0]), o.open(contexts[1]), asOf.Wish), nil
 	}

@@ -24,6 +24,7 @@ import (
 func statusCommand() *cobra.Command {
 	var o volumeOptions
 	var maxAge time.Duration
+	var listsPoints bool
 	cmd := &cobra.Command{
 		Use:   "status CONTEXT1 [CONTEXT2 [PVC...]]",
 		Short: "Show which cluster each volume is primary in, and how old its copy is",
@@ -37,6 +38,7 @@ func statusCommand() *cobra.Command {
 			"also shows the oldest and the newest recovery point of each volume, the age of each consistency " +
 			"group's newest set, the space in the pools and their trash, and what the other cluster's key can " +
 			"write. -o json has everything.\n" +
+			"--points lists the times to which each namespace can go back with --as-of.\n" +
 			"With -o markdown, it prints a report for an auditor, which includes past rehearsals and failovers.\n" +
 			"It also lists each PVC that has no copy, on any storage, unless the PVC or its namespace has the label " +
 			v1alpha1.ProtectLabel + "=false. With -A, it sums those PVCs up by namespace. A volume is released if " +
@@ -50,6 +52,7 @@ func statusCommand() *cobra.Command {
 	o.addSelection(cmd)
 	cmd.Flags().DurationVar(&maxAge, "max-age", 0, "report copies that are older than this (default: three snapshot "+
 		"intervals)")
+	cmd.Flags().BoolVar(&listsPoints, "points", false, "list the times of each namespace's recovery points")
 	outputFlags := output.AddFlags(cmd, "", markdownFormat)
 	cmd.Flags().BoolVar(&outputFlags.Verbose, "verbose", false,
 		"show all volumes and messages, and the details that don't need attention")
@@ -67,6 +70,10 @@ func statusCommand() *cobra.Command {
 		if maxAge < 0 {
 			return fmt.Errorf("--max-age is %s, but it must be a positive duration, such as 15m", maxAge)
 		}
+		if listsPoints && outputFlags.Format == markdownFormat {
+			return errors.New("the report for an auditor doesn't list the recovery points, so use either --points " +
+				"or -o markdown")
+		}
 		second := volume.Cluster{Name: args[1], Err: errors.New("no second context was specified")}
 		if !hasOneContext {
 			second = o.open(args[1])
@@ -80,7 +87,12 @@ func statusCommand() *cobra.Command {
 		if outputFlags.Format == markdownFormat {
 			return PrintAudit(cmd.OutOrStdout(), args[:2], selection, report)
 		}
-		return PrintStatus(cmd.OutOrStdout(), outputFlags, selection.Namespace, report)
+		err = PrintStatus(cmd.OutOrStdout(), outputFlags, selection.Namespace, report)
+		// The formats for programs always have the points.
+		if listsPoints && outputFlags.ForPeople() {
+			PrintPoints(cmd.OutOrStdout(), report)
+		}
+		return err
 	}
 	return cmd
 }
