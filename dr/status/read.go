@@ -85,6 +85,7 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 		report.Volumes = append(report.Volumes, Decide(seen, o, time.Now()))
 	}
 	addDisasters(ctx, report.Volumes, observations)
+	report.addIneffectiveSettings(ctx, found, shown)
 	for i, cluster := range []*volume.Inventory{first, second} {
 		report.Sites[i].read(ctx, cluster, observations)
 		switch err := observe.CheckNamespaces(ctx, cluster); {
