@@ -205,6 +205,19 @@ func TestFailbackFollowsDeletionsInWest(t *testing.T) {
 	})
 }
 
+func TestFailbackWarnsOfAVolumeWhoseImageWasDeletedInWest(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		want := afterDisaster(w, "a", "gone")
+		before := w.East.Read("gone")
+		w.West.DeleteClaim("gone")
+		w.West.Remove(drtest.VolumeNamed("gone"))
+		w.West.RBD("rm pool/%s", drtest.ImageOf("gone"))
+		require.Contains(t, w.Command().Must(drtest.FailBack), "gone: warning: west has no image of it")
+		requireBack(w, want, "the other volume")
+		drtest.RequireData(t, before, w.East.Read("gone"), "nothing is discarded without a record")
+	})
+}
+
 func TestFailbackLeavesPVCsThatNeedNoCopyOrCannotHaveOne(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		want := afterDisaster(w, "a")
