@@ -49,6 +49,16 @@ func RunPrune(c *Command) error {
 	return c.Keep(prune.Run(c.T.Context(), c.Options, c.West.Cluster(c), c.East.Cluster(c)))
 }
 
+// PruneRecent is RunPrune for volumes whose PVCs have only just been deleted.
+func PruneRecent(c *Command) error { return RunPrune(c.Accepting(volume.DeletedByMistakeDoubt)) }
+
+// PruneOlderThan is volume prune west east --older-than.
+func PruneOlderThan(age time.Duration) Action {
+	return func(c *Command) error {
+		return c.Keep(prune.RunOlderThan(c.T.Context(), c.Options, c.West.Cluster(c), c.East.Cluster(c), age))
+	}
+}
+
 // ToWest is a planned failover from east to west.
 func ToWest(c *Command) error {
 	return c.Keep(failover.Planned(c.T.Context(), c.Options, c.East.Cluster(c), c.West.Cluster(c), c.Choices))

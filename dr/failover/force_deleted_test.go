@@ -227,7 +227,7 @@ func TestForceRefusesACopyInTheTrashThatIsNotTheBestData(t *testing.T) {
 		}, "from before the last forced failover"},
 		"prune has discarded it": {func(w *drtest.World) {
 			w.East.DeleteClaim("a")
-			w.Command().Must(drtest.RunPrune)
+			w.Command().Must(drtest.PruneRecent)
 		}, "there is no PVC or protected volume a"},
 		"it is a first copy that didn't finish": {func(w *drtest.World) {
 			time.Sleep(time.Second)

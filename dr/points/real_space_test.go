@@ -125,7 +125,7 @@ func TestCommandsThatFreeSpaceWorkInAFullPool(t *testing.T) {
 			command: drtest.RunUnprotect,
 			prepare: func(h *drtest.History) { h.East.EditNamespace(drtest.WithoutLabels) },
 		},
-		"prune": {command: drtest.RunPrune, prepare: func(h *drtest.History) {
+		"prune": {command: drtest.PruneRecent, prepare: func(h *drtest.History) {
 			h.East.DeleteClaim("a")
 			fill(h.World, h.East)
 		}},

@@ -31,11 +31,13 @@ import (
 //	read                  Nothing, except that it undoes a forced failover that was killed before its promotion.
 //	choose the volumes    Nothing. These steps check that the volume has no PVC and no snapshots, that its images
 //	check the names       agree, and that nothing uses either of them or a recovery point. They check again after the
-//	check                 question, because the answer can take long.
+//	check the hold        question, because the answer can take long. Only --older-than checks the hold.
+//	check
 //	wait until unused
 //	wait for the mirror
 //	confirm
 //	check again
+//	check the hold again
 //	mark the PV           The original has a PV that no PVC can bind to. It leads the next run to the volume.
 //	delete the points     The recovery points are gone in both clusters.
 //	delete the objects    The copy has lost its PVC, the driver's record and its PV.
@@ -47,6 +49,12 @@ import (
 // Run deletes the selected volumes that are released, after the user has agreed. The order of the clusters doesn't
 // matter.
 func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
+	return RunOlderThan(ctx, o, a, b, 0)
+}
+
+// RunOlderThan is Run for a schedule. It only deletes volumes that are known to have been released for longer than age,
+// and whose recovery points aren't on hold. With an age of zero, it is the same as Run.
+func RunOlderThan(ctx context.Context, o run.Options, a, b volume.Cluster, age time.Duration) run.Report {
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		volumes, err := run.FindPairs(ctx, r, a, b, pvc.AnyClass, func(v *volume.Volume) bool {
 			if !isMarked(v) {
@@ -63,24 +71,35 @@ func Run(ctx context.Context, o run.Options, a, b volume.Cluster) run.Report {
 		}
 		r.WayBack.Text = "To keep a volume whose original hasn't been deleted yet, run volume rebind for it, " +
 			"and then volume protect"
-		run.Steps(ctx, r, volumes, pruner{unprotect.Remover{Runner: r}}.steps())
+		run.Steps(ctx, r, volumes, pruner{Remover: unprotect.Remover{Runner: r}, olderThan: age}.steps())
 		return nil
 	})
 }
 
-type pruner struct{ unprotect.Remover }
+// recentRelease is how long the deletion of a PVC may still be an unnoticed mistake, or a part of a planned failover.
+const recentRelease = time.Hour
+
+type pruner struct {
+	unprotect.Remover
+
+	// olderThan is zero without --older-than.
+	olderThan time.Duration
+}
 
 func (p pruner) steps() []run.Step[*volume.Volume] {
+	isScheduled := func(*volume.Volume) bool { return p.olderThan > 0 }
 	return []run.Step[*volume.Volume]{
 		{Name: "lock", All: run.LockBothSides[*volume.Volume](p.Runner)},
 		{Name: "read", Each: p.Read},
 		{Name: "choose the volumes", Each: p.choose, IsIndependent: true},
 		{Name: "check the names", All: p.checkNames, IsIndependent: true},
+		{Name: "check the hold", All: p.skipHeld, When: isScheduled, IsIndependent: true},
 		{Name: "check", Each: p.check, IsIndependent: true},
 		{Name: "wait until unused", All: p.checkUnused, IsIndependent: true},
 		{Name: "wait for the mirror", Each: p.CheckFollows, IsIndependent: true},
 		{Name: "confirm", All: p.showAndConfirm},
 		{Name: "check again", All: p.checkAgain},
+		{Name: "check the hold again", All: p.skipHeld, When: isScheduled, IsIndependent: true},
 		{Name: "mark the PV", Each: p.markOriginal, IsIndependent: true},
 		{Name: "delete the points", Each: p.DeletePoints, IsIndependent: true},
 		{Name: "delete the objects", Each: p.DeleteObjects, IsIndependent: true},
@@ -104,25 +123,37 @@ func isAlmostPruned(v *volume.Volume) bool {
 		v.From.IsMarkedReleased()
 }
 
-// choose skips a volume that isn't released, or that a failback has set aside and the user hasn't named. It refuses one
-// that only looks released because it is shadowed.
+// choose skips a volume that isn't released, that isn't old enough, or that a failback has set aside and the user
+// hasn't named. It refuses one that only looks released because it is shadowed.
 func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 	if !v.From.HasPV() && !v.From.Image.Exists() {
 		v.Pair = v.Reversed()
 	}
-	if isSetAside := v.From.IsSetAside() || v.To.IsSetAside(); isSetAside && len(p.Names) == 0 {
-		v.MarkSkipped("a failback has given its name to another volume, and it can hold the only real data. To " +
-			"delete it, run the command with " + v.Arguments())
-		p.Progress(v, "skipped: %s", v.Conclusion)
-		return nil
+	if isSetAside := v.From.IsSetAside() || v.To.IsSetAside(); isSetAside && (len(p.Names) == 0 || p.olderThan > 0) {
+		why := "a failback has given its name to another volume, and it can hold the only real data. To delete it, " +
+			"run the command with " + v.Arguments()
+		if p.olderThan > 0 {
+			why += ", and without --older-than"
+		}
+		return p.leave(v, why)
 	}
+	// A schedule doesn't fail because of a volume that it wouldn't have deleted anyway.
+	onlyWantsOld := p.olderThan > 0 && len(p.Names) == 0
 	lacksWritableImage := !v.From.Image.IsWritable() && !isAlmostPruned(v)
 	if lacksWritableImage || v.CheckNotSplit() != nil {
+		if onlyWantsOld {
+			return p.leave(v, "it isn't primary in exactly one cluster, so it is unknown whether it is released")
+		}
 		return nil //nolint:nilerr // The next step refuses it.
 	}
 	// Unlike FindRelease, this also finds a volume whose mirroring an interrupted run has ended.
 	v.Release = v.From.Release(v.To.RecordedRelease(), time.Now())
-	if v.Release != nil || v.From.Binding() == pvc.Shadowed {
+	if v.Release != nil && p.olderThan > 0 {
+		if why := explainAge(v, p.olderThan, time.Now()); why != "" {
+			return p.leave(v, why)
+		}
+	}
+	if v.Release != nil || v.From.Binding() == pvc.Shadowed && !onlyWantsOld {
 		return v.CheckNotShadowed()
 	}
 	// Unlike Namesakes, this also counts a volume whose mirroring an interrupted run has ended.
@@ -134,6 +165,16 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 		return obstacle.Refuse("it isn't released, because it still has its PVC in %s", v.From.Cluster.Name)
 	}
 	v.MarkSkipped("it isn't released")
+	return nil
+}
+
+// leave keeps a volume, and says why. That is only a failure if the user has asked for it by name.
+func (p pruner) leave(v *volume.Volume, why string) error {
+	if len(p.Names) > 0 {
+		return obstacle.Refuse("%s", why)
+	}
+	v.MarkSkipped(why)
+	p.Progress(v, "skipped: %s", why)
 	return nil
 }
 
@@ -188,7 +229,7 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) er
 		if err := p.AnnouncePoints(ctx, v); err != nil {
 			return volume.FailureOf(v, err)
 		}
-		if err := doubtDeletion(ctx, v); err != nil {
+		if err := p.doubtDeletion(ctx, v); err != nil {
 			return volume.FailureOf(v, err)
 		}
 	}
@@ -200,13 +241,14 @@ func (p pruner) showAndConfirm(ctx context.Context, volumes []*volume.Volume) er
 }
 
 // doubtDeletion doubts a volume whose PVC doesn't seem to have been deleted on purpose.
-func doubtDeletion(ctx context.Context, v *volume.Volume) error {
+func (p pruner) doubtDeletion(ctx context.Context, v *volume.Volume) error {
 	s := v.From
 	pods, err := s.Cluster.Pods(ctx, v.Key.Namespace)
 	if err != nil {
 		return err
 	}
 	waiting := slices.IndexFunc(pods, func(pod corev1.Pod) bool { return pvc.Uses(pod, v.Key.Name) })
+	isRecent := s.IsReleaseUnnoticed() || time.Since(v.Release.Since) < recentRelease
 	doubt := volume.Doubt{Kind: volume.DeletedByMistakeDoubt, Remedy: v.DescribeRebind()}
 	switch {
 	case isAlmostPruned(v):
@@ -220,6 +262,9 @@ func doubtDeletion(ctx context.Context, v *volume.Volume) error {
 	case waiting >= 0:
 		doubt.Text = fmt.Sprintf("pod %s in %s is waiting for its PVC, which may have been deleted by mistake",
 			pods[waiting].Name, s.Cluster.Name)
+	case isRecent && p.olderThan == 0:
+		doubt.Text = fmt.Sprintf("its PVC in %s was deleted less than an hour ago, which may have been a mistake or "+
+			"a step of a planned failover", s.Cluster.Name)
 	default:
 		return nil
 	}

@@ -88,6 +88,12 @@ func (v *Volume) Release(recorded *Release, now time.Time) *Release {
 	return &Release{}
 }
 
+// IsReleaseUnnoticed returns whether Kubernetes still shows a released volume as bound. The time that Release returns
+// is then a guess, or was recorded for an earlier PVC.
+func (v *Volume) IsReleaseUnnoticed() bool {
+	return v.HasPV() && v.PV.Status.Phase == corev1.VolumeBound
+}
+
 // FreeName removes the volume's PVC from the Inventory, without writing to the cluster. The checks of other volumes
 // then behave as if Retire had already deleted that PVC, and CheckAdopted ignores the volume. FreeName isn't safe for
 // concurrent use.

@@ -79,7 +79,7 @@ func remediesWithOtherCommands() []remedy {
 		{fault: "the primary has lost both objects", message: disappeared, follow: rebind(east)},
 		{fault: "the primary has lost both objects", message: disappeared, follow: running(drtest.RunPrune, "a")},
 		{fault: "the primary's PVC is deleted", message: "it is released.*volume rebind east", follow: rebind(east)},
-		{fault: "the primary's PVC is deleted", message: "it is released", follow: running(drtest.RunPrune, "a")},
+		{fault: "the primary's PVC is deleted", message: "it is released", follow: running(drtest.PruneRecent, "a")},
 		{fault: "a new PVC shadows the copy", message: "shadows the mirrored volume.*rebind", follow: rebind(west)},
 		{
 			fault: "the primary's PV waits for a PVC", message: "has no PVC there: run the failover again",

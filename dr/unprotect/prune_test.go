@@ -3,6 +3,7 @@ package unprotect_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -19,6 +20,7 @@ func TestPruneDoubtsAPVCThatAPodWaitsFor(t *testing.T) {
 		want := w.WithProtected("a", "b").East.Read("a")
 		w.East.DeleteClaim("a")
 		w.East.DeleteClaim("b")
+		time.Sleep(2 * time.Hour)
 		w.East.RunPod("a")
 		_ = w.Command().RequireDoubt(drtest.RunPrune, volume.DeletedByMistakeDoubt, "a")
 		drtest.RequireData(t, want, w.East.Read("a"), "the original")
@@ -32,6 +34,7 @@ func TestPruneDoubtsAPVCThatWasCreatedAgain(t *testing.T) {
 	t.Parallel()
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.WithProtected("a").East.ReplaceClaim()
+		time.Sleep(2 * time.Hour)
 		_ = w.Command().RequireDoubt(drtest.RunPrune, volume.DeletedByMistakeDoubt, "a")
 		require.True(t, w.East.Image("a").Exists())
 	})
@@ -42,11 +45,11 @@ func TestPruneOnlyDeletesReleasedVolumes(t *testing.T) {
 	drtest.WithEachCeph(t, func(t *testing.T, w *drtest.World) {
 		w.WithProtected("old", "used", "standby-deleted").East.DeleteClaim("old")
 		w.West.DeleteClaim("standby-deleted")
-		require.ErrorIs(t, drtest.RunPrune(w.Command().Declining()), drtest.ErrDeclined)
+		require.ErrorIs(t, drtest.PruneRecent(w.Command().Declining()), drtest.ErrDeclined)
 		require.True(t, w.West.Image("old").Exists())
 
 		c := w.Command()
-		require.Contains(t, c.Must(drtest.RunPrune), "old: its PVC in east was deleted at")
+		require.Contains(t, c.Must(drtest.PruneRecent), "old: its PVC in east was deleted at")
 		require.Len(t, c.Questions, 1)
 		for _, s := range []*drtest.Site{w.East, w.West} {
 			require.False(t,
@@ -71,7 +74,7 @@ func TestPruneDeletesTheTemporaryImageOfAClonedPVC(t *testing.T) {
 		w.East.RBD("snap create pool/%s@%s", temporary, drtest.ImageOf("clone"))
 		w.Command().Must(drtest.RunProtect)
 		w.East.DeleteClaim("clone")
-		w.Command().Must(drtest.RunPrune)
+		w.Command().Must(drtest.PruneRecent)
 		require.False(t, w.East.ImageNamed(temporary).Exists())
 	})
 }
@@ -135,7 +138,7 @@ func TestPruneRefuses(t *testing.T) {
 				w.WithProtected("a").East.DeleteClaim("a")
 				run := w.Command("a")
 				c.prepare(run)
-				require.ErrorContains(t, drtest.RunPrune(run), c.want)
+				require.ErrorContains(t, drtest.PruneRecent(run), c.want)
 				require.Zero(t, run.Writes)
 			})
 		})
@@ -151,8 +154,9 @@ func TestPruneContinuesAfterAnInterruptionAtEachWrite(t *testing.T) {
 				}
 				killed := w.Command()
 				killed.LastWrite = write
-				isKilled = drtest.RunPrune(killed) != nil
-				about := fmt.Sprintf("after write %d:\n%s%s", write, killed.Output(), w.Command().Must(drtest.RunPrune))
+				isKilled = drtest.PruneRecent(killed) != nil
+				again := w.Command().Must(drtest.PruneRecent)
+				about := fmt.Sprintf("after write %d:\n%s%s", write, killed.Output(), again)
 				for _, s := range []*drtest.Site{w.East, w.West} {
 					require.Equal(t, rbd.Absent, s.Image("a").Phase(), about)
 					require.False(t, s.Has(drtest.VolumeNamed("a")), about)

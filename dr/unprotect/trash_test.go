@@ -59,7 +59,7 @@ func TestDeletionOfACopyEndsAfterAnInterruptionAtEachWrite(t *testing.T) {
 		command drtest.Action
 	}{
 		"unprotect": {func(*drtest.World) {}, drtest.RunUnprotect},
-		"prune":     {func(w *drtest.World) { w.East.DeleteClaim("a") }, drtest.RunPrune},
+		"prune":     {func(w *drtest.World) { w.East.DeleteClaim("a") }, drtest.PruneRecent},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for write, hasEnded := 1, false; !hasEnded; write++ {
@@ -124,7 +124,7 @@ func TestStatusSaysWhenTheSpaceInTheTrashIsFree(t *testing.T) {
 		other.Must(drtest.RunUnprotect)
 		w.West.SetDeleteDelay(time.Minute)
 		w.East.DeleteClaim("a")
-		require.Contains(t, w.Command().Must(drtest.RunPrune), "may still take up space in the trash in west")
+		require.Contains(t, w.Command().Must(drtest.PruneRecent), "may still take up space in the trash in west")
 
 		discarded, text := w.Command().Discarded()
 		require.Len(t, discarded, 1, "only the copy of this namespace")

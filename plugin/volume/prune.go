@@ -14,6 +14,7 @@ import (
 
 func pruneCommand() *cobra.Command {
 	var o volumeOptions
+	var olderThan olderThanFlag
 	cmd := &cobra.Command{
 		Use:   "prune CONTEXT1 CONTEXT2 [PVC...]",
 		Short: "Delete the volumes whose PVCs have been deleted, in both clusters",
@@ -25,15 +26,20 @@ func pruneCommand() *cobra.Command {
 			"in a split-brain, that a client has open, that still has VolumeSnapshots, or that has a recovery " +
 			"point in use.\n" +
 			"A volume whose name a failback has given to another one is only deleted if you name it.\n" +
-			"If a PVC seems to have been deleted by mistake, the command asks a separate question. --yes doesn't " +
-			"answer that, but --accept=deleted-by-mistake does.",
-		Example: "  " + output.Program + " volume prune east west -n shop --all",
+			"If a PVC seems to have been deleted by mistake, or was deleted within the last hour, the command asks " +
+			"a separate question. --yes doesn't answer that, but --accept=deleted-by-mistake does.\n" +
+			"To run the command on a schedule, add --older-than, which takes the place of that hour. It also skips " +
+			"volumes whose time of release is unknown, and namespaces whose recovery points are on hold in either " +
+			"cluster. The exit code is 0 if there is nothing to delete.",
+		Example: "  " + output.Program + " volume prune east west -n shop --all\n" +
+			"  " + output.Program + " volume prune east west -A --older-than 7d --yes",
 	}
 	o.addAccept(cmd, volume.DeletedByMistakeDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
+	cmd.Flags().Var(&olderThan, "older-than", "only delete volumes that were released longer ago than this, such as 7d")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		o.ending = ending.Prune
-		return prune.Run(ctx, options, o.open(contexts[0]), o.open(contexts[1])), nil
+		return prune.RunOlderThan(ctx, options, o.open(contexts[0]), o.open(contexts[1]), olderThan.age), nil
 	}
 	return o.withPVCSelection(cmd, run)
 }
