@@ -89,15 +89,19 @@ func checkRelease(v *verdict) {
 		wayBack = fmt.Sprintf("To promote it in %s, run volume failover --force with %s", seen.Standby().Cluster.Name,
 			seen.Arguments())
 	}
+	kind := plainRelease
 	switch {
 	case seen.IsSuperseded:
 		v.addWarning("%s, and another volume has taken its name, so a failover leaves it behind. %s. %s",
 			seen.DescribeRelease(), wayBack, pruning)
 	case seen.Original().IsUnused():
+		kind = unusedRelease
 		v.addWarning("%s, before a pod was seen using it there. A new PVC would get an empty volume. %s",
 			seen.DescribeRelease(), wayBack)
 	default:
 		v.addWarning("%s. A failover only moves it if you name it, answer yes when asked, or add --released=move. "+
 			"%s. %s", seen.DescribeRelease(), wayBack, pruning)
 	}
+	v.mark(v.Warnings[len(v.Warnings)-1], func(t *traits) { t.kind = kind })
+	v.leftover = leftoverOf(seen.Volume)
 }

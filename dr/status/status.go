@@ -93,6 +93,7 @@ type Status struct {
 	// traits are those of the messages, by their words.
 	traits   map[string]traits
 	takeover *takeover
+	leftover leftover
 }
 
 // OwnCluster is the part of a Status that only the agent of one cluster can find out, and tells the other agent.

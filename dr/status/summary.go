@@ -55,19 +55,31 @@ func (report *Report) Summarize(view View, now time.Time) Summary {
 	h := report.headline(now)
 	byClaim := volume.GroupBy(report.Volumes, claimKey)
 	var all []finding
-	var urgent, others []int
+	var urgent, others, folded []int
+	foldsReleased := report.foldsReleased(view)
 	for i, v := range report.Volumes {
 		if v.IsOnlyCounted && view.Namespace == "" {
 			continue
 		}
 		found := report.findingsOf(v, h, view.IsVerbose)
+		isFolded := foldsReleased && isOnlyReleased(v)
 		for _, f := range found {
+			switch {
+			case f.kind == plainRelease && isFolded:
+				continue
+			case (f.kind == plainRelease || f.kind == unusedRelease) && isOnlyReleased(v) && !isFolded:
+				// Each of a few volumes keeps its own way back.
+				f.kind = ""
+			}
 			f.subject = LabelOf(v, byClaim[claimKey(v)], view.Namespace)
 			all = append(all, f)
 		}
-		if len(found) > 0 && hasFailed(v) {
+		switch {
+		case isFolded:
+			folded = append(folded, i)
+		case len(found) > 0 && hasFailed(v):
 			urgent = append(urgent, i)
-		} else {
+		default:
 			others = append(others, i)
 		}
 	}
@@ -82,6 +94,9 @@ func (report *Report) Summarize(view View, now time.Time) Summary {
 	for _, note := range report.notes(view, h, now) {
 		s.Details = append(s.Details, advice.Text{Words: note})
 	}
+	if sum := report.sumUpReleased(view, h, now); !sum.IsZero() {
+		s.Details = append(s.Details, sum)
+	}
 	if view.IsVerbose {
 		return s
 	}
@@ -92,9 +107,14 @@ func (report *Report) Summarize(view View, now time.Time) Summary {
 			s.Details = append(s.Details[:maxDetailsInDisaster], advice.Say("--verbose shows %d more messages.", more))
 		}
 	}
-	if rows := len(urgent) + len(others); rows > limit && !view.HasAllRows {
-		s.LeftOut = sets.New(others...).Insert(urgent[min(limit, len(urgent)):]...)
-		s.Details = slices.Insert(s.Details, 0, advice.Say("To list all %d volumes, add -o wide or --verbose.", rows))
+	if view.HasAllRows {
+		return s
+	}
+	s.LeftOut = sets.New(folded...)
+	if rows := len(urgent) + len(others); rows > limit {
+		s.LeftOut.Insert(others...).Insert(urgent[min(limit, len(urgent)):]...)
+		s.Details = slices.Insert(s.Details, 0,
+			advice.Say("To list all %d volumes, add -o wide or --verbose.", rows+len(folded)))
 	}
 	return s
 }

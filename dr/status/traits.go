@@ -32,6 +32,8 @@ const (
 	missingSet       causeKind = "missing set"
 	expendablePoints causeKind = "expendable points"
 	sparedPoints     causeKind = "spared points"
+	plainRelease     causeKind = "plain release"
+	unusedRelease    causeKind = "unused release"
 )
 
 func (s *Status) mark(message string, change func(*traits)) {

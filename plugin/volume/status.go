@@ -42,7 +42,8 @@ func statusCommand() *cobra.Command {
 			"With -o markdown, it prints a report for an auditor, which includes past rehearsals and failovers.\n" +
 			"It also lists each PVC that has no copy, on any storage, unless the PVC or its namespace has the label " +
 			v1alpha1.ProtectLabel + "=false. With -A, it sums those PVCs up by namespace. A volume is released if " +
-			"its PVC has been deleted in the cluster where it is primary.\n" +
+			"its PVC has been deleted in the cluster where it is primary. One line sums the released volumes up, " +
+			"with their provisioned size, and more than three of them are only listed with -o wide or --verbose.\n" +
 			"The exit code is 0 if all volumes are known to be protected or released, 1 if at least one isn't, and 2 " +
 			"if neither cluster responds or no volume is found. A clone without a copy has the state new-clone " +
 			"for its first four hours, because it may belong to a backup tool. During that time, it only affects " +
