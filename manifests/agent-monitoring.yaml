@@ -1152,6 +1152,23 @@ spec:
       for: 1m
       labels:
         severity: critical
+    - alert: VolumeReleasedNotPruned
+      annotations:
+        description: Namespace {{ or $labels.exported_namespace $labels.namespace }}
+          has volumes whose PVCs were deleted more than a week ago, and which still
+          take up space in both clusters. `kubectl rook-clusterset volume status` shows
+          their size, and the command that deletes them.
+        runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumereleasednotpruned
+        summary: The volumes of deleted PVCs still take up space
+      expr: |
+        group by (namespace, exported_namespace) (
+          time() - rook_clusterset_volume_released_timestamp_seconds > 7 * 24 * 3600
+          or
+          ALERTS{alertname="VolumeReleasedNotPruned"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+        )
+      for: 15m
+      labels:
+        severity: warning
     - alert: VolumeAgentMissing
       annotations:
         description: The volume agent isn't running, can't be scraped, or has stopped

@@ -29,6 +29,32 @@ tests:
         eval_time: 2h
         exp_samples: [{labels: '{}', value: 0}]
 
+  - name: released volumes become a week old after 10 minutes, and are pruned after a restart of the agent
+    interval: 1m
+    input_series:
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="a"}', values: 1+60x29 stale}
+      - {series: 'rook_clusterset_agent_last_round_timestamp_seconds{pod="b"}', values: _x35 2100+60x60}
+      - {series: 'rook_clusterset_volume_released_timestamp_seconds{namespace="ci",persistentvolumeclaim="build-1",persistentvolume="pv-build-1",pod="a"}', values: '-604230x29 stale'}
+      - {series: 'rook_clusterset_volume_released_timestamp_seconds{namespace="ci",persistentvolumeclaim="build-2",persistentvolume="pv-build-2",pod="a"}', values: '-604230x29 stale'}
+      - {series: 'rook_clusterset_volume_released_timestamp_seconds{namespace="shop",persistentvolumeclaim="data",persistentvolume="pv-data",pod="a"}', values: '0x29 stale'}
+      - {series: 'rook_clusterset_volume_released_timestamp_seconds{namespace="ci",persistentvolumeclaim="build-2",persistentvolume="pv-build-2",pod="b"}', values: '_x35 -604230x9 stale'}
+    alert_rule_test:
+      - {alertname: VolumeReleasedNotPruned, eval_time: 24m, exp_alerts: []}
+      - alertname: VolumeReleasedNotPruned
+        eval_time: 25m
+        exp_alerts: &VolumeReleasedNotPruned
+          - exp_labels: {severity: warning, namespace: ci}
+            exp_annotations:
+              summary: The volumes of deleted PVCs still take up space
+              description: >-
+                Namespace ci has volumes whose PVCs were deleted more than a week ago,
+                and which still take up space in both clusters. `kubectl rook-clusterset volume status` shows their size, and the command that
+                deletes them.
+              runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumereleasednotpruned
+      - {alertname: VolumeReleasedNotPruned, eval_time: 33m, exp_alerts: *VolumeReleasedNotPruned}
+      - {alertname: VolumeReleasedNotPruned, eval_time: 40m, exp_alerts: *VolumeReleasedNotPruned}
+      - {alertname: VolumeReleasedNotPruned, eval_time: 46m, exp_alerts: []}
+
   - name: a namespace about which nobody has decided, until it gets a label
     interval: 1m
     input_series:

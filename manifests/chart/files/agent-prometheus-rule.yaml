@@ -221,6 +221,23 @@ spec:
               Pool {{ $labels.pool }} has less than a tenth of its capacity free, and the volume agent may not delete any more recovery
               points. Mirroring stops when the pool is full.
             runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumepoolexhausted
+        - alert: VolumeReleasedNotPruned
+          # A namespace that makes a PVC for each build has hundreds of these volumes, so the alert is about the namespace.
+          expr: |
+            group by (namespace, exported_namespace) (
+              time() - rook_clusterset_volume_released_timestamp_seconds > 7 * 24 * 3600
+              or
+              ALERTS{alertname="VolumeReleasedNotPruned"} unless on () rook_clusterset_agent_last_round_timestamp_seconds > 0
+            )
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: The volumes of deleted PVCs still take up space
+            description: >-
+              Namespace {{ or $labels.exported_namespace $labels.namespace }} has volumes whose PVCs were deleted more than a week ago,
+              and which still take up space in both clusters. `kubectl rook-clusterset volume status` shows their size, and the command that
+              deletes them.
+            runbook_url: https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/operate/monitoring.md#volumereleasednotpruned
         - alert: VolumeAgentMissing
           expr: absent(time() - rook_clusterset_agent_last_round_timestamp_seconds < 5 * 60)
           for: 5m
