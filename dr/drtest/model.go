@@ -37,6 +37,7 @@ type Model struct {
 // ModelSite is the model of one Ceph cluster with its rbd-mirror. Tests change its fields inside Model.Edit.
 type ModelSite struct {
 	*Model
+	ModelPool
 
 	name   string
 	Peer   *ModelSite
@@ -111,6 +112,10 @@ type ModelImage struct {
 	parent      *ModelImage
 	Descendants []string
 	mapState    rbd.MapState
+	// base is the image with which this one shares the inherited objects. userStates has those of each user snapshot.
+	base       *ModelImage
+	inherited  []ModelObject
+	userStates map[uint64][]ModelObject
 	// Visits counts the objects that clients have asked for the version of.
 	Visits int
 	// isOpen is true while the mirror daemon has the image open, and HasClient while another client has.
@@ -270,9 +275,13 @@ func (s *ModelSite) WriteObjects(_ context.Context, name string, changes []*stri
 	if i == nil || slices.Contains(i.Features, "non-primary") && !isLate {
 		return errors.New("the image can't be written")
 	}
+	write := s.writerOf(i)
 	for number, label := range changes {
-		if label != nil {
-			i.Head[number] = s.object(*label)
+		if label == nil {
+			continue
+		}
+		if err := write(number, *label); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -285,7 +294,7 @@ func (m *Model) object(label string) ModelObject {
 // Create adds an empty image with this number of objects.
 func (s *ModelSite) Create(name string, objects int) *ModelImage {
 	i := &ModelImage{name: name, Contents: map[uint64][]ModelObject{}, Metadata: map[string]string{}}
-	i.labels = map[uint64]string{}
+	i.labels, i.userStates = map[uint64]string{}, map[uint64][]ModelObject{}
 	i.ID, i.Created = strconv.FormatUint(s.next(), 10), time.Now().UTC().Format(time.ANSIC)
 	i.Period, i.StripeCount = ObjectSize, 1
 	i.mapState = rbd.ValidMap
@@ -411,7 +420,7 @@ func (s *ModelSite) beginCopy(local, remote *ModelImage) {
 		local.resize(len(remote.Contents[end.ID]))
 		for _, user := range remote.UserSnapshots {
 			if start.ID < user.ID && user.ID < end.ID {
-				local.UserSnapshots = append(local.UserSnapshots, rbd.UserSnapshot{ID: s.next(), Name: user.Name})
+				s.addUserSnapshot(local, user.Name)
 			}
 		}
 		begun := s.Snapshot(local, "non_primary", strings.Replace(end.Namespace.State, "primary", "non-primary", 1))
@@ -431,14 +440,15 @@ func (s *ModelSite) copyObjects(local, remote *ModelImage) {
 	isUserSnapshotCopied := slices.ContainsFunc(local.UserSnapshots,
 		func(user rbd.UserSnapshot) bool { return user.ID > previous.ID })
 	old := append(slices.Clone(remote.Contents[start.ID]), make([]ModelObject, len(local.Head))...)
+	write := s.writerOf(local)
 	for budget := 2; local.copied < len(local.Head) && (budget > 0 || !s.isSlow); budget-- {
 		if (local.isStalled || s.Stalled[local.name]) && local.copied >= len(local.Head)/2 {
 			return
 		}
 		if wanted := remote.Contents[end.ID][local.copied]; wanted != old[local.copied] {
 			// Like rbd-mirror, this doesn't copy that an object was trimmed.
-			if wanted != (ModelObject{}) {
-				local.Head[local.copied] = s.object(wanted.Label)
+			if wanted != (ModelObject{}) && write(local.copied, wanted.Label) != nil {
+				return
 			}
 			if s.IsFixed || isUserSnapshotCopied {
 				local.Contents[incomplete.ID][local.copied] = local.Head[local.copied]

@@ -51,11 +51,12 @@ func (s *ModelSite) clone(i *ModelImage, snapshot uint64, name string) (*ModelIm
 	target.Head, target.parent, target.Parent = slices.Clone(objects), i, &rbd.Parent{Pool: "pool", Image: i.name}
 	target.resize(len(target.Head))
 	target.takeSettings(i)
+	target.shareWith(i)
 	return target, nil
 }
 
 func (s *ModelSite) keep(i *ModelImage, snapshot uint64, name string) (rbd.Kept, error) {
-	if strings.HasPrefix(s.Versions[0], "ceph version 18.") || i.LacksLayering {
+	if !s.canClone(i) {
 		return rbd.Kept{}, rbd.Error{Message: "invalid argument", Number: rbd.Unsupported}
 	}
 	target, err := s.clone(i, snapshot, name)
@@ -71,11 +72,65 @@ func (s *ModelSite) keep(i *ModelImage, snapshot uint64, name string) (rbd.Kept,
 	return rbd.Kept{ID: target.ID, Snapshot: own.ID, ParentSnapshot: snapshot, Size: target.Size}, nil
 }
 
-func (s *ModelSite) restorePoint(i *ModelImage, objects []ModelObject) {
+func (s *ModelSite) restorePoint(i *ModelImage, objects []ModelObject) error {
 	i.resize(max(len(i.Head), len(objects)))
+	write := s.writerOf(i)
 	for number, o := range slices.Concat(objects, make([]ModelObject, len(i.Head)-len(objects))) {
-		if i.Head[number].Label != o.Label {
-			i.Head[number] = s.object(o.Label)
+		if i.Head[number].Label == o.Label {
+			continue
+		}
+		if err := write(number, o.Label); err != nil {
+			return err
 		}
 	}
+	return nil
+}
+
+// save copies the snapshot if Ceph can't clone it.
+func (s *ModelSite) save(i *ModelImage, name string, record rbd.Saved) error {
+	saved := &ModelImage{Head: slices.Clone(i.Contents[record.Snapshot])}
+	if !s.canClone(i) {
+		if err := s.checkRoom(saved.usage().Bytes); err != nil {
+			return err
+		}
+	}
+	target := s.Create(name, 0)
+	target.saved, target.Head = &record, saved.Head
+	if record.Point != nil {
+		target.parent = i
+	}
+	if s.canClone(i) {
+		target.shareWith(i)
+	}
+	return nil
+}
+
+func (s *ModelSite) restore(i, source *ModelImage) error {
+	if source.saved.Point != nil {
+		return s.restorePoint(i, source.Head)
+	}
+	if err := s.checkRoom(int64(len(differing(i.Head, source.Head, hasSameData))) * ObjectSize); err != nil {
+		return err
+	}
+	i.Head, i.Snapshots = slices.Clone(source.Head), nil
+	i.resize(int(source.saved.Size / ObjectSize))
+	s.Snapshot(i, "primary", "primary")
+	source.saved = nil
+	return nil
+}
+
+func (s *ModelSite) rewrite(i *ModelImage, extents []rbd.Extent) error {
+	write := s.writerOf(i)
+	for _, extent := range extents {
+		for number := extent.Offset / ObjectSize; number < (extent.Offset+extent.Length)/ObjectSize; number++ {
+			if err := write(int(number), i.Head[number].Label); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *ModelSite) canClone(i *ModelImage) bool {
+	return !strings.HasPrefix(s.Versions[0], "ceph version 18.") && !i.LacksLayering
 }

@@ -66,3 +66,17 @@ func (i *ModelImage) versions(snapshot uint64, first, limit int64) (rbd.Versions
 	}
 	return found, err
 }
+
+func hasSameData(a, b ModelObject) bool { return a.Label == b.Label }
+
+// differing returns the numbers of the objects in which two states differ. The shorter one ends in zeros.
+func differing(a, b []ModelObject, isSame func(a, b ModelObject) bool) (numbers []int) {
+	padding := make([]ModelObject, max(len(a), len(b)))
+	a, b = slices.Concat(a, padding), slices.Concat(b, padding)
+	for number := range padding {
+		if !isSame(a[number], b[number]) {
+			numbers = append(numbers, number)
+		}
+	}
+	return numbers
+}

@@ -197,7 +197,7 @@ func (s *ModelSite) change(verb string, i *ModelImage, flags map[string]string) 
 	case verb == "demote":
 		s.setPrimary(i, false)
 	case verb == "snap create":
-		i.UserSnapshots = append(i.UserSnapshots, rbd.UserSnapshot{ID: s.next(), Name: "backup"})
+		s.addUserSnapshot(i, "backup")
 	case verb == "resize":
 		size, _ := strconv.Atoi(strings.TrimSuffix(flags["--size"], "K"))
 		i.resize(size << 10 / ObjectSize)
@@ -206,6 +206,7 @@ func (s *ModelSite) change(verb string, i *ModelImage, flags map[string]string) 
 		s.removed = append(s.removed, i.name)
 		if verb == "trash mv" {
 			s.deletions[i.name] = append(s.deletions[i.name], rbd.Deletion{ID: i.ID, Moved: time.Now().UTC()})
+			s.discarded = append(s.discarded, i)
 		}
 	case verb == "disable":
 		// rbd-mirror deletes the copy.
@@ -284,7 +285,7 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 	case "omap_part":
 		return s.omapPart(name, args[1].([]string), args[2].(string)), nil
 	case "pool_space":
-		return rbd.Space{DataPool: name, Available: s.Available, Capacity: s.Capacity}, nil
+		return s.freeSpace(name), nil
 	case "replaying":
 		var replaying []string
 		for _, i := range s.Images {
@@ -395,11 +396,11 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 	case "enable_lock":
 		i.Features = append(i.Features, rbd.LockFeature)
 	case "space":
-		return rbd.Space{Used: i.Size, DataPool: "pool", Available: s.Available}, nil
+		return s.spaceOf(i), nil
 	case "changed":
 		return !slices.Equal(i.Head, i.Contents[args[0].(uint64)]), nil
 	case "free_space":
-		return rbd.Space{DataPool: "pool", Available: s.Available}, nil
+		return s.freeSpace("pool"), nil
 	case "restore_progress":
 		// A restore of the model takes no time.
 		return [2]int64{}, nil
@@ -414,20 +415,11 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 	case "rolled_back":
 		return i.RolledBack >= args[1].(int64), nil
 	case "rewrite":
-		for _, extent := range args[0].([]rbd.Extent) {
-			for number := extent.Offset / ObjectSize; number < (extent.Offset+extent.Length)/ObjectSize; number++ {
-				i.Head[number] = s.object(i.Head[number].Label)
-			}
-		}
+		return nil, s.rewrite(i, args[0].([]rbd.Extent))
 	case "compare":
 		return i.compare(args[0].(uint64), args[1].(uint64)), nil
 	case "save":
-		target := s.Create(args[0].(string), 0)
-		target.saved = new(args[1].(rbd.Saved))
-		target.Head = slices.Clone(i.Contents[target.saved.Snapshot])
-		if target.saved.Point != nil {
-			target.parent = i
-		}
+		return nil, s.save(i, args[0].(string), args[1].(rbd.Saved))
 	case "clone":
 		_, err := s.clone(i, args[0].(uint64), args[1].(string))
 		return nil, err
@@ -436,7 +428,7 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 	case "grow":
 		i.resize(max(len(i.Head), int(args[0].(int64)/ObjectSize)))
 	case "flatten":
-		i.Parent, i.OpFeatures, i.parent = nil, nil, nil
+		return nil, s.flatten(i)
 	case "hide":
 		s.aliases[args[0].(string)] = i.name
 	case "promote_by_force":
@@ -449,15 +441,7 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		i.Snapshots = nil
 		s.Snapshot(i, "primary", "primary")
 	case "restore":
-		source := s.Images[args[0].(string)]
-		if source.saved.Point != nil {
-			s.restorePoint(i, source.Head)
-			break
-		}
-		i.Head, i.Snapshots = slices.Clone(source.Head), nil
-		i.resize(int(source.saved.Size / ObjectSize))
-		s.Snapshot(i, "primary", "primary")
-		source.saved = nil
+		return nil, s.restore(i, s.Images[args[0].(string)])
 	default:
 		return nil, errors.New("unknown operation " + operation)
 	}

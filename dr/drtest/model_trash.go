@@ -122,6 +122,9 @@ func (s *ModelSite) undeletion(operation string, args []any) (any, error) {
 		origin := args[1].(rbd.Origin)
 		target := s.Create(temporary, 0)
 		objects, err := s.imageWithID(origin.ImageID).objectsAt(origin.Snapshot)
+		if err := s.checkRoom((&ModelImage{Head: objects}).usage().Bytes); err != nil {
+			return nil, err
+		}
 		target.Head = slices.Clone(objects)
 		target.takeSettings(s.imageWithID(origin.ImageID))
 		target.resize(int(origin.Size / ObjectSize))
