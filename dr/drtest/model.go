@@ -115,7 +115,7 @@ type ModelImage struct {
 	// base is the image with which this one shares the inherited objects. userStates has those of each user snapshot.
 	base       *ModelImage
 	inherited  []ModelObject
-	userStates map[uint64][]ModelObject
+	userStates [][]ModelObject
 	// Visits counts the objects that clients have asked for the version of.
 	Visits int
 	// isOpen is true while the mirror daemon has the image open, and HasClient while another client has.
@@ -294,7 +294,7 @@ func (m *Model) object(label string) ModelObject {
 // Create adds an empty image with this number of objects.
 func (s *ModelSite) Create(name string, objects int) *ModelImage {
 	i := &ModelImage{name: name, Contents: map[uint64][]ModelObject{}, Metadata: map[string]string{}}
-	i.labels, i.userStates = map[uint64]string{}, map[uint64][]ModelObject{}
+	i.labels = map[uint64]string{}
 	i.ID, i.Created = strconv.FormatUint(s.next(), 10), time.Now().UTC().Format(time.ANSIC)
 	i.Period, i.StripeCount = ObjectSize, 1
 	i.mapState = rbd.ValidMap

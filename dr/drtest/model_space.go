@@ -51,9 +51,9 @@ func (i *ModelImage) heldStates() [][]ModelObject {
 		}
 	}
 	for _, s := range i.UserSnapshots {
-		states = append(states, i.Contents[s.ID], i.userStates[s.ID])
+		states = append(states, i.Contents[s.ID])
 	}
-	return append(states, i.Head, i.inherited)
+	return append(append(states, i.userStates...), i.Head, i.inherited)
 }
 
 // countUses returns how many states have each of the pool's objects.
@@ -144,6 +144,6 @@ func (s *ModelSite) flatten(i *ModelImage) error {
 
 // addUserSnapshot only keeps the snapshot's objects for the count of the space, because nothing reads them.
 func (s *ModelSite) addUserSnapshot(i *ModelImage, name string) {
-	taken := rbd.UserSnapshot{ID: s.next(), Name: name}
-	i.UserSnapshots, i.userStates[taken.ID] = append(i.UserSnapshots, taken), slices.Clone(i.Head)
+	i.UserSnapshots = append(i.UserSnapshots, rbd.UserSnapshot{ID: s.next(), Name: name})
+	i.userStates = append(i.userStates, slices.Clone(i.Head))
 }
