@@ -31,6 +31,9 @@ type PointSummary struct {
 	// IsExpendable is true if the pool had no room for a complete overwrite when the point was taken. The agent may
 	// delete all such points to keep the mirror going.
 	IsExpendable bool `json:"expendable,omitempty"`
+	// LacksRoom is true if a pool may lack the room to go back to the point now. Only volume status sets it, so it is
+	// never stored.
+	LacksRoom bool `json:"lacksRoom,omitempty"`
 }
 
 // Marks returns what sets the point apart from an ordinary one, in a few words each.
@@ -47,6 +50,9 @@ func (s PointSummary) Marks() []string {
 	}
 	if s.UncheckedRelease != 0 {
 		marks = append(marks, fmt.Sprintf("Ceph %d not checked", s.UncheckedRelease))
+	}
+	if s.LacksRoom {
+		marks = append(marks, "no room to restore")
 	}
 	return marks
 }
