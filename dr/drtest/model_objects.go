@@ -80,3 +80,25 @@ func differing(a, b []ModelObject, isSame func(a, b ModelObject) bool) (numbers 
 	}
 	return numbers
 }
+
+func (i *ModelImage) differingSets(
+	source *ModelImage, snapshot, common uint64, readsData bool,
+) (rbd.ObjectSets, error) {
+	if source == nil {
+		return nil, ErrNoImage
+	}
+	wanted, err := source.objectsAt(snapshot)
+	numbers := differing(i.Head, wanted, func(a, b ModelObject) bool { return a.version == 0 && b.version == 0 })
+	if before, exists := i.Contents[common]; exists {
+		numbers = differing(i.Head, before, func(a, b ModelObject) bool { return a.version == b.version })
+	}
+	if readsData {
+		written := differing(i.Head, wanted, hasSameData)
+		numbers = slices.DeleteFunc(numbers, func(number int) bool { return !slices.Contains(written, number) })
+	}
+	sets := make(rbd.ObjectSets, max(len(i.Head), len(wanted), len(i.Contents[common]))/8+1)
+	for _, number := range numbers {
+		sets[number/8] |= 1 << (number % 8)
+	}
+	return sets, err
+}

@@ -397,6 +397,8 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		i.Features = append(i.Features, rbd.LockFeature)
 	case "space":
 		return s.spaceOf(i), nil
+	case "differing_sets":
+		return i.differingSets(s.open(args[0].(string)), args[1].(uint64), args[2].(uint64), args[3].(bool))
 	case "changed":
 		return !slices.Equal(i.Head, i.Contents[args[0].(uint64)]), nil
 	case "free_space":

@@ -54,7 +54,7 @@ OPERATIONS = {function.__name__: function for function in (
 
     transport.transport,
 
-    restore.note_differences, restore.restore, restore.replace_snapshots,
+    restore.differing_sets, restore.note_differences, restore.restore, restore.replace_snapshots,
 
     undeletion.describe_deleted, undeletion.compare_deleted, undeletion.copy_for_undeletion, undeletion.undelete,
 )}

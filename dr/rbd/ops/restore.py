@@ -8,13 +8,16 @@ import json
 import math
 import zlib
 
+import rados
 import rbd
 
 from ops import connection
+from ops.execution import fail_if_caller_is_gone, in_turns
 from ops.failover import SAVED_KEY, saved
 from ops.images import metadata_value, mirror_snapshots, set_metadata
 from ops.mirroring import take_snapshot
-from ops.objects import HEAD, ObjectMap, object_set_size, objects_changed_since, possible_objects, scan_objects
+from ops.objects import (HEAD, ObjectMap, object_set_size, objects_changed_since, open_at_snapshot, possible_objects,
+                         scan_objects)
 from ops.progress import restore_in_turns
 
 # note_differences writes this metadata key of the saved image.
@@ -142,6 +145,34 @@ def differing_ranges(present, wanted):
         else:
             ranges.append([start, end])
     return ranges
+
+
+def sets_with_other_data(image: rbd.Image, source: rbd.Image, sets: set[int]) -> set[int]:
+    """Reads these object sets, and returns those that write_piece would write to."""
+    set_size = object_set_size(image)
+    found: set[int] = set()
+
+    def compare(offset: int) -> None:
+        fail_if_caller_is_gone()
+        present, wanted = read_piece(image, source, offset)
+        if present != wanted:
+            found.add(offset // set_size)
+
+    in_turns(offsets_of(image, sets), compare)
+    return found
+
+
+def differing_sets(pool: rados.Ioctx, name: str, source_name: str, source_snapshot: int, common_snapshot: int,
+                   reads_data: bool) -> str:
+    """Returns the result of sets_to_compare as the Go type ObjectSets. It only reads."""
+    with open_at_snapshot(pool, name, 0) as image, open_at_snapshot(pool, source_name, source_snapshot) as source:
+        sets = sets_to_compare(pool, image, source, source_snapshot, common_snapshot)
+        if reads_data and source.size() <= image.size():
+            sets = sets_with_other_data(image, source, sets)
+    bitmap = bytearray(max(sets, default=0) // 8 + 1)
+    for number in sets:
+        bitmap[number // 8] |= 1 << number % 8
+    return base64.b64encode(bitmap).decode()
 
 
 def write_piece(image, source, offset, may_deallocate=False):
