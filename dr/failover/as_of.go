@@ -9,10 +9,8 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
-	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
-	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
@@ -34,57 +32,6 @@ func settleWish(ctx context.Context, r *run.Runner, asked state.Wish, listings [
 	r.Command = r.Command.Replace(volume.FormatAsOf(asked.AsOf), volume.FormatAsOf(wish.AsOf))
 	r.Announce("An earlier run had the same --as-of, so this one keeps to its time, %s.", volume.FormatAsOf(wish.AsOf))
 	return wish, err
-}
-
-// checkCanGoBack refuses to go back if that could fill a pool, which would block the writes to all of its volumes, or
-// if the mgr isn't there to pause a schedule.
-func checkCanGoBack(ctx context.Context, all []*delivery) error {
-	all = volume.Filter(all, func(d *delivery) bool { return d.choice.GoesBack() })
-	needs, pools := make([]volume.Demand, len(all)), make([]string, len(all))
-	index := map[*delivery]int{}
-	for i, d := range all {
-		index[d] = i
-	}
-	err := volume.ForEach(all, func(d *delivery) error {
-		past, err := d.Pool().Space(ctx, d.choice.Point.Image)
-		if err != nil {
-			return d.Cluster.Unreadable("read the free space", err)
-		}
-		size, err := d.sizeToWrite(ctx, past.Used)
-		if err != nil {
-			return d.Cluster.Unreadable("read its used size", err)
-		}
-		needs[index[d]], pools[index[d]] = volume.Demand{Size: size, Free: past.Available}, past.DataPool
-		_, err = observe.Schedule(ctx, d.Side)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	byCeph := map[string]volume.Demands{}
-	for i, d := range all {
-		byCeph[d.RookNamespace] = append(byCeph[d.RookNamespace], needs[i])
-		if demands := byCeph[d.RookNamespace]; !demands.Fit() {
-			return obstacle.Refuse("going back can take %s or more in %s, and pool %s has only %s free. Add capacity, "+
-				"or raise the pool's quota", volume.FormatBytes(demands.Size()), d.Cluster.Name, pools[i],
-				volume.FormatBytes(needs[i].Free))
-		}
-	}
-	return nil
-}
-
-// sizeToWrite returns how many bytes going back can add to the pool, given the used size of the point.
-func (d *delivery) sizeToWrite(ctx context.Context, pointSize int64) (int64, error) {
-	if d.Image.Exists() {
-		// The rewrite writes the point's data, and zeros over the rest of the present data, which is kept too.
-		present, err := d.Pool().Space(ctx, d.OpenName())
-		return min(pointSize+present.Used, max(d.Image.Size, d.choice.Origin.Size)), err
-	}
-	copied, err := d.Pool().Space(ctx, rbd.UndeletingName(d.ImageName))
-	if rbd.HasNumber(err, rbd.NotFound) {
-		return pointSize, nil
-	}
-	return max(0, pointSize-copied.Used), err
 }
 
 // explainNoPoint adds to the refusal of a volume how to select only one of its namesakes.

@@ -3,12 +3,11 @@ package failover
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
@@ -105,12 +104,13 @@ func (f *forcedFailover) choose(ctx context.Context, promotions []*promotion) er
 	f.awaitReports(ctx, promotions)
 	f.RecordError(volume.ForEach(promotions, func(t *promotion) error { return f.examine(ctx, t) }))
 
-	demands := map[string]volume.Demands{}
+	var toSets []points.Restoration
 	var deliveries []*delivery
 	for _, n := range f.namespaces {
 		chosen := chooseIn(n)
 		if f.wish.IsNewest() {
-			if err := checkSetFits(ctx, chosen, demands); err != nil {
+			var err error
+			if toSets, err = checkSetFits(ctx, f.Runner, chosen, toSets); err != nil {
 				// With this error, the group gets its newest copies as a doubt.
 				n.SetErr = err
 				chosen = chooseIn(n)
@@ -122,7 +122,7 @@ func (f *forcedFailover) choose(ctx context.Context, promotions []*promotion) er
 		}
 	}
 	if !f.wish.IsNewest() {
-		return checkCanGoBack(ctx, deliveries)
+		return checkCanGoBack(ctx, f.Runner, deliveries)
 	}
 	f.doubtIfNothingMoves(volume.Filter(promotions, func(t *promotion) bool { return t.Owner.IsActive() }))
 	return nil
@@ -183,35 +183,6 @@ func (t *promotion) expectsReport() bool {
 	at := t.TimeOfCopy()
 	complete, _ := t.Image.NewestComplete()
 	return at.IsUpperBound && at.ClockAheadSeconds == 0 && !complete.IsDemotion()
-}
-
-// checkSetFits opens the points of a group's set, and adds the space that they can need to the demands of each Ceph
-// cluster, unless that doesn't fit. It goes by the sizes that the agent has recorded, because measuring takes long.
-func checkSetFits(ctx context.Context, group []*promotion, demands map[string]volume.Demands) error {
-	changing := volume.Filter(group, func(t *promotion) bool { return t.choice.GoesBack() && !t.choice.IsInCopy })
-	if len(changing) == 0 {
-		return nil
-	}
-	spaces := make([]rbd.Space, len(changing))
-	err := volume.ForEach(changing, func(t *promotion) (err error) {
-		spaces[slices.Index(changing, t)], err = t.Pool().FreeSpace(ctx, t.choice.Point.Image)
-		return t.Cluster.Unreadable("open its part of the set", err)
-	})
-	if err != nil {
-		return volume.SplitErrors(err)[0]
-	}
-	// The volumes of a set are in one Ceph cluster, because one agent has kept them.
-	ceph := changing[0].RookNamespace
-	needed := slices.Clone(demands[ceph])
-	for i, t := range changing {
-		needed = append(needed, volume.Demand{Size: t.choice.Point.Used, Free: spaces[i].Available})
-		if !needed.Fit() {
-			return fmt.Errorf("pool %s has only %s free, which may not be enough to restore its set",
-				spaces[i].DataPool, volume.FormatBytes(spaces[i].Available))
-		}
-	}
-	demands[ceph] = needed
-	return nil
 }
 
 // awaitUnused refuses the volumes that a pod uses in a cluster that answers. A pending pod counts too, because it would

@@ -176,7 +176,7 @@ func (f *restorer) showAndConfirm(ctx context.Context, tasks []*restoreTask) err
 	for _, t := range volume.Filter(tasks, (*restoreTask).goesBack) {
 		changing = append(changing, &t.standby)
 	}
-	if err := checkCanGoBack(ctx, changing); err != nil {
+	if err := checkCanGoBack(ctx, f.Runner, changing); err != nil {
 		return err
 	}
 	f.BeginDigest(len(tasks))
