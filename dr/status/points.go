@@ -1,10 +1,12 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -21,6 +23,18 @@ type Points struct {
 	List []records.PointSummary `json:"points"`
 	// Spared is the number of points that don't expire until the namespace in that cluster gets an annotation.
 	Spared int `json:"keptUntilAnnotated,omitempty"`
+
+	// shortage is that of the oldest point that lacks the room to be restored, or nil.
+	shortage *points.Shortage
+}
+
+// markShortage marks the points of these times.
+func (p *Points) markShortage(times []time.Time, shortage *points.Shortage) {
+	for i, point := range p.List {
+		if _, isShort := slices.BinarySearchFunc(times, point.Time, time.Time.Compare); isShort {
+			p.List[i].LacksRoom, p.shortage = true, cmp.Or(p.shortage, shortage)
+		}
+	}
 }
 
 // String names the oldest and the newest point, and says which of them aren't kept as usual.
@@ -29,6 +43,12 @@ func (p Points) String() string {
 		p.List[len(p.List)-1])
 	if len(p.List) == 1 {
 		text = fmt.Sprintf("%s has a recovery point as of %s", p.Cluster, p.List[0])
+	}
+	if p.shortage != nil {
+		short := volume.Filter(p.List, func(point records.PointSummary) bool { return point.LacksRoom })
+		text += fmt.Sprintf(". There may be no room to restore %d of %d, up to that of %s: for the namespace, %s. "+
+			"Add capacity, or raise the pool's quota", len(short), len(p.List), short[len(short)-1].DataTime,
+			p.shortage)
 	}
 	expendable := volume.Filter(p.List, func(point records.PointSummary) bool { return point.IsExpendable })
 	if len(expendable) > 0 {
@@ -59,8 +79,9 @@ func (p ImagePoints) DescribeOrphaned() string {
 
 // readPoints returns the points in all pools of the clusters. It leaves out a pool that doesn't answer, because the
 // command reports that anyway.
-func readPoints(ctx context.Context, report *Report, clusters ...*volume.Inventory) []ImagePoints {
+func readPoints(ctx context.Context, report *Report, clusters ...*volume.Inventory) ([]ImagePoints, keptPoints) {
 	var found []ImagePoints
+	kept := keptPoints{}
 	for _, cluster := range clusters {
 		for _, pool := range cluster.Pools() {
 			if _, err := observe.PoolInfo(ctx, pool); err != nil {
@@ -76,9 +97,12 @@ func readPoints(ctx context.Context, report *Report, clusters ...*volume.Invento
 				addExposure(ctx, report, pool)
 			}
 			found = append(found, inPool...)
+			for image, list := range stored.Points {
+				kept[imageIn{cluster.Name, pool.PoolName + "/" + image}] = list.Finished()
+			}
 		}
 	}
-	return found
+	return found, kept
 }
 
 // addRooms adds the volumes with points to the rooms of their data pools.

@@ -100,7 +100,11 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 	report.Rehearsals = rehearse.List(ctx, r, first, second)
 	report.Journal = journal.Read(ctx, r.Namespace, first, second)
 	readDiscarded(ctx, r, report, first, second)
-	remaining := assignPoints(readPoints(ctx, report, first, second), report.Volumes, r.Namespace)
+	described, kept := readPoints(ctx, report, first, second)
+	remaining := assignPoints(described, report.Volumes, r.Namespace)
+	if err := markShortages(ctx, report.Volumes, observations, kept); err != nil {
+		report.Notes = append(report.Notes, err.Error())
+	}
 	if !o.IsNamed && !hasSelector(r) {
 		report.OrphanedPoints = remaining
 	}

@@ -190,6 +190,8 @@ func (report *Report) findingsOf(v Status, h headline, isVerbose bool) []finding
 // concern returns why the points need attention, or "" if they don't.
 func (p Points) concern() causeKind {
 	switch {
+	case p.shortage != nil:
+		return crampedPoints
 	case slices.ContainsFunc(p.List, func(point records.PointSummary) bool { return point.IsExpendable }):
 		return expendablePoints
 	case p.Spared > 0:

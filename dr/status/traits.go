@@ -34,6 +34,7 @@ const (
 	sparedPoints     causeKind = "spared points"
 	plainRelease     causeKind = "plain release"
 	unusedRelease    causeKind = "unused release"
+	crampedPoints    causeKind = "points without room to restore"
 )
 
 func (s *Status) mark(message string, change func(*traits)) {
