@@ -117,7 +117,7 @@ func (w *world) forceAsOf() {
 		return
 	}
 	asOf, rest := w.forced(wish.selected, wish.asOf), w.forced(nil, time.Time{})
-	e := w.execute(asOf)
+	e := w.executeSqueezed(asOf)
 	w.checkChoosable(e, wish)
 	if e.err != nil && len(e.succeeded) == 0 {
 		return
@@ -194,7 +194,7 @@ func (w *world) restoreTo(wish pointWish) {
 	w.resumeTransfers()
 	used := w.mounted
 	w.stopApplication()
-	e := w.execute(invocation{
+	e := w.executeSqueezed(invocation{
 		name: "restore", arguments: w.direction() + " --as-of " + volume.FormatAsOf(wish.asOf), selected: wish.selected,
 		run: func(c *drtest.Command) run.Report {
 			return failover.Restore(w.T.Context(), c.Options, w.home.Cluster(c), w.standby.Cluster(c),

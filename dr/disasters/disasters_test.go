@@ -125,6 +125,7 @@ func play(t *testing.T, seed uint64, log *logbook) {
 			}
 			pick(w, lots).do(w)
 			w.passSome()
+			w.checkNeverFull()
 		}
 	})
 }

@@ -22,6 +22,7 @@ const (
 	movesLoseNothing     property = "(d) a move loses no write, and leaves no protected PVC behind"
 	restoreGivesThePoint property = "(e) a restored volume has the bytes of the point"
 	quietGivesASet       property = "(f) after three quiet intervals, there is a recent set"
+	poolsNeverFill       property = "(g) no command and no point fills a pool"
 )
 
 // maxSetAge is what counts as recent: the newest set, or the one before it if the newest was still on its way.
@@ -222,7 +223,7 @@ func (w *world) checkMove(e ending, before data, protected []*disk) {
 }
 
 func (w *world) checkChoosable(e ending, wish pointWish) {
-	if wish.isListed {
+	if isExcused := w.spaceRandom != nil && e.lacksRoom(); wish.isListed && !isExcused {
 		w.check(pointsAreChoosable, e.err == nil, "%v can't get %s", wish.selected, volume.FormatAsOf(wish.asOf))
 	}
 }

@@ -67,7 +67,9 @@ type world struct {
 	oracle
 
 	random *rand.Rand
-	phase  phase
+	// spaceRandom is nil unless the pools are tight.
+	spaceRandom *rand.Rand
+	phase       phase
 	// The application runs in home.
 	home, standby *site
 	disks         []*disk
@@ -94,6 +96,7 @@ func newWorld(model *drtest.World, seed uint64, log *logbook) *world {
 	agents := w.StartAgents()
 	w.home = &site{Site: w.East, model: w.Model.East, agent: agents.OfEast}
 	w.standby = &site{Site: w.West, model: w.Model.West, agent: agents.OfWest}
+	w.tighten(seed)
 	policy := pick(w, []string{"", "3x1m", "3x2m,2x10m"})
 	for _, s := range w.sites() {
 		s.Capacity = sizeOf(firstObjects) + "i"
