@@ -123,7 +123,7 @@ func (r Restoration) estimate(ctx context.Context, precision Precision) ([]need,
 }
 
 func needIn(ctx context.Context, s *volume.Side, kept List, size int64) (need, error) {
-	room, err := ReadRoom(ctx, s, kept)
+	room, err := readSpace(ctx, s, dataPoolOf(s, kept))
 	return need{ceph: [2]string{s.Cluster.Name, s.RookNamespace}, room: room, size: size}, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -42,19 +43,23 @@ type Room struct {
 // once.
 func ReadRoom(ctx context.Context, s *volume.Side, existing List) (Room, error) {
 	pool := dataPoolOf(s, existing)
-	room, err := observe.Once(s, "room for points in "+pool, func() (Room, error) {
-		room := Room{Cluster: s.Cluster.Name, Pool: pool}
-		space, err := s.Pool().FreeSpaceIn(ctx, pool)
-		if err != nil {
-			return room, err
-		}
-		osds, err := s.Pool().Fullness(ctx, pool)
-		room.Free, room.Stored = space.Available, max(0, space.Capacity-space.Available)
-		room.Reserve = space.Capacity / reserveDivisor
-		room.Nearfull, room.Backfillfull = osds.FreeAt(osds.Nearfull, room.Free), osds.FreeAt(osds.Backfillfull, room.Free)
+	room, err := readSpace(ctx, s, pool)
+	if err != nil {
 		return room, err
-	})
-	return room, s.Cluster.Unreadable("read the free space", err)
+	}
+	osds, err := observe.Once(s, "fullness of "+pool, func() (rbd.Fullness, error) { return s.Pool().Fullness(ctx, pool) })
+	room.Nearfull, room.Backfillfull = osds.FreeAt(osds.Nearfull, room.Free), osds.FreeAt(osds.Backfillfull, room.Free)
+	return room, s.Cluster.Unreadable("read how full the OSDs are", err)
+}
+
+// readSpace is ReadRoom without the limits of the OSDs, which only the mgr knows. A recovery mustn't depend on that.
+func readSpace(ctx context.Context, s *volume.Side, pool string) (Room, error) {
+	space, err := observe.Once(s, "space for points in "+pool,
+		func() (rbd.Space, error) { return s.Pool().FreeSpaceIn(ctx, pool) })
+	return Room{
+		Cluster: s.Cluster.Name, Pool: pool, Free: space.Available, Reserve: space.Capacity / reserveDivisor,
+		Stored: max(0, space.Capacity-space.Available),
+	}, s.Cluster.Unreadable("read the free space", err)
 }
 
 // dataPoolOf goes by the points if the image is gone.

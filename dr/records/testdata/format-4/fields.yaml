@@ -107,6 +107,9 @@ omap rook-clusterset.peer-records, key claim/*:
   image: text
   labels:
     key: text
+  needs:
+    bytes: 1
+    pool: text
   refusal: text
 omap rook-clusterset.peer-records, key mons*:
   addresses:
@@ -144,22 +147,29 @@ omap rook-clusterset.peer-records, key volume/*:
   isUnknown: true
   notChecked:
   - text
+  pointLoss: text
   pointsProblem: text
+  primarySince: "2000-01-01T00:00:00Z"
   problem: text
   pv: {}
   released:
     since: "2000-01-01T00:00:00Z"
+  repairProblem: text
 omap rook-clusterset.records, key agent*:
   guardProblem: text
   imageFault: text
   mirrorRestarted: "2000-01-01T00:00:00Z"
   mirrorState: text
   peerProblem: text
+  peerRead: "2000-01-01T00:00:00Z"
   time: "2000-01-01T00:00:00Z"
 omap rook-clusterset.records, key claim/*:
   image: text
   labels:
     key: text
+  needs:
+    bytes: 1
+    pool: text
   refusal: text
 omap rook-clusterset.records, key volume/*:
   cannotKeepPoints: true
@@ -187,11 +197,14 @@ omap rook-clusterset.records, key volume/*:
   isUnknown: true
   notChecked:
   - text
+  pointLoss: text
   pointsProblem: text
+  primarySince: "2000-01-01T00:00:00Z"
   problem: text
   pv: {}
   released:
     since: "2000-01-01T00:00:00Z"
+  repairProblem: text
 omap rook-clusterset.recovery-points, key *:
   clockAheadSeconds: 1
   damaged: true
@@ -205,6 +218,7 @@ omap rook-clusterset.recovery-points, key *:
     parentSnapshot: 1
     size: 1
     snapshot: 1
+  lacksRoom: true
   namespace: text
   requestedBy: text
   set: "2000-01-01T00:00:00Z"

@@ -192,7 +192,7 @@ sites:
       rook-clusterset.peer-records:
         volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"}}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:41.643956264Z","mirrorState":"running"}'
+        agent: '{"time":"2000-01-01T00:02:41.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:41.643956264Z"}'
       rook-clusterset.verifications: {}
     schedules:
     - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
@@ -456,7 +456,7 @@ sites:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.peer-records: {}
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:41.643956264Z","mirrorState":"running"}'
+        agent: '{"time":"2000-01-01T00:02:41.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:41.643956264Z"}'
       rook-clusterset.recovery-points:
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000103.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000103.643","time":"2000-01-01T00:00:00Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"annotation","kept":{"id":"827","snapshot":828,"parentSnapshot":621,"size":1048576}}'
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000134.643","time":"2000-01-01T00:01:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"annotation","kept":{"id":"1239","snapshot":1240,"parentSnapshot":1034,"size":1048576}}'
@@ -477,7 +477,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          XQ3XJBUABCRLNLIJ2NNSHC4SGO: '{"holder":"a test","since":"2000-01-01T00:03:11Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          MDLZQT6NERHJV6Y6UDA6VRIU6O: '{"holder":"a test","since":"2000-01-01T00:03:11Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks

@@ -6,11 +6,11 @@ expectedTimes:
 legend:
   a:
     label: second
-    modified: 946684803
+    modified: 946684802
   b:
     label: first
     modified: 946684801
-linkIsCutSince: "2000-01-01T00:00:05Z"
+linkIsCutSince: "2000-01-01T00:00:04Z"
 sites:
   east:
     deleteDelay: 604800
@@ -320,12 +320,12 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
     trash:
-    - expires: "2000-01-08T00:00:04Z"
+    - expires: "2000-01-08T00:00:03Z"
       imageID: "208"
-      moved: "2000-01-01T00:00:04Z"
+      moved: "2000-01-01T00:00:03Z"
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
-time: "2000-01-01T00:00:05Z"
+time: "2000-01-01T00:00:04Z"
 ---
 after: 'write 1, west: patch PersistentVolume'
 sites:
@@ -334,7 +334,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          CNP4WQAI5ESLLPK7WBQOXDHL3G: '{"holder":"a test","since":"2000-01-01T00:00:05Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          WMSZM3BWJDCXCPH3ZHDOXQ5HFB: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -342,7 +342,7 @@ sites:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:05Z","imageID":"208","snapshot":0,"data":{"time":"2000-01-01T00:00:02Z","isUpperBound":true},"undeleting":true}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"208","snapshot":0,"data":{"time":"2000-01-01T00:00:02Z","isUpperBound":true},"undeleting":true}'
 ---
 after: 'write 2, west: undelete'
 counter: 828
@@ -359,7 +359,7 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:05 2000
+          taken: Sat Jan  1 00:00:04 2000
         primary: true
         replay:
           description: null
@@ -377,7 +377,7 @@ sites:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:05Z","imageID":"208","snapshot":0,"data":{"time":"2000-01-01T00:00:02Z","isUpperBound":true}}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"208","snapshot":0,"data":{"time":"2000-01-01T00:00:02Z","isUpperBound":true}}'
 ---
 after: 'write 4, west: schedule add'
 sites:

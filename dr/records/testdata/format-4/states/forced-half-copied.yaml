@@ -1,4 +1,4 @@
-counter: 1035
+counter: 1033
 expectedData:
   a: aaaac/256
 legend:
@@ -18,9 +18,6 @@ legend:
     label: lost
     modified: 946684804
   f:
-    label: lost
-    modified: 946684805
-  g:
     label: first
     modified: 946684801
 linkIsCutSince: "2000-01-01T00:00:05Z"
@@ -216,7 +213,7 @@ sites:
         - exclusive-lock
         - non-primary
         globalID: "1"
-        head: deffgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgd
+        head: deddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfd
         metadata:
           conf_rbd_default_map_options: notrim,noshare
           rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
@@ -241,7 +238,7 @@ sites:
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         replay:
           began: 946684804
-          copied: 4
+          copied: 2
           dataTime: 946684802
           description: replaying, {"local_snapshot_timestamp":0,"replay_state":"syncing"}
           lastUpdate: "2000-01-01 00:00:01"
@@ -251,8 +248,8 @@ sites:
         size: 1048576
         snapshotData:
           "209": ./256
-          "621": ggg.g/256
-          "1032": ddddg/256
+          "621": fff.f/256
+          "1032": ddddf/256
     kubernetes:
       Namespace rook-west:
         apiVersion: v1
@@ -398,7 +395,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          7QO7GF5MQGU3PUI2W5E3ZS2CP2: '{"holder":"a test","since":"2000-01-01T00:00:05Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          OKLFHJBKIZUZU62J4ED6JWIGZA: '{"holder":"a test","since":"2000-01-01T00:00:05Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -410,13 +407,13 @@ sites:
 time: "2000-01-01T00:00:32.335673048Z"
 ---
 after: 'write 2, west: save'
-counter: 1036
+counter: 1034
 sites:
   west:
     images:
-      "1036":
+      "1034":
         created: Sat Jan  1 00:00:32 2000
-        head: ddddg/256
+        head: ddddf/256
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
         saved: '{"imageID":"208","snapshot":1032,"complete":621,"size":1048576}'
         size: 0
@@ -431,7 +428,7 @@ sites:
           lastUpdate: null
           open: null
           state: down+stopped
-      "1036":
+      "1034":
         replay:
           state: down+stopped
     mirrorRestarts: 1
@@ -451,17 +448,17 @@ sites:
 after: 'write 6, west: note_differences'
 ---
 after: 'write 7, west: promote_by_force'
-counter: 1038
+counter: 1036
 sites:
   west:
     images:
       "208":
         features:
         - exclusive-lock
-        head: ggg.g/256
+        head: fff.f/256
         mirrorSnapshots:
         - complete: true
-          id: 1038
+          id: 1036
           name: .mirror.primary.x
           size: 1048576
           state: primary
@@ -470,26 +467,26 @@ sites:
         replay:
           state: up+stopped
         snapshotData:
-          "1037": deffgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgddddgd
-          "1038": ggg.g/256
+          "1035": deddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfd
+          "1036": fff.f/256
 ---
 after: 'write 8, west: restore'
-counter: 1039
+counter: 1037
 sites:
   west:
     images:
       "208":
-        head: ddddg/256
+        head: ddddf/256
         mirrorSnapshots:
         - complete: true
-          id: 1039
+          id: 1037
           name: .mirror.primary.x
           size: 1048576
           state: primary
           taken: Sat Jan  1 00:00:32 2000
         snapshotData:
-          "1039": ddddg/256
-      "1036":
+          "1037": ddddf/256
+      "1034":
         saved: null
 ---
 after: 'write 9, west: reveal'
@@ -501,7 +498,7 @@ after: 'write 10, west: remove_image'
 sites:
   west:
     images:
-      "1036": null
+      "1034": null
 ---
 after: 'write 11, west: schedule add'
 sites:

@@ -371,7 +371,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          UJWAMA25HHRB6M4JSGVKTQ7NG6: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          I6ESZ2JZ4NNUUWROLY7FFY646I: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -381,7 +381,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          UJWAMA25HHRB6M4JSGVKTQ7NG6: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          I6ESZ2JZ4NNUUWROLY7FFY646I: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks

@@ -403,7 +403,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          I3VJFEN3JO6EQW2OQS4TPJCHII: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
+          TJXYWG32C5EN6MVMK6LN22GVZY: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -444,8 +444,8 @@ sites:
     kubernetes:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         data:
-          475GPMZW2BWDLBONGRY2ZMCTC2: '{"holder":"a test","since":"2000-01-01T00:00:02Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
-          I3VJFEN3JO6EQW2OQS4TPJCHII: null
+          D3DEJ3NCPYOCYPQBKPR3J7QD6K: '{"holder":"a test","since":"2000-01-01T00:00:02Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
+          TJXYWG32C5EN6MVMK6LN22GVZY: null
   west:
     images:
       "208":

@@ -4,7 +4,7 @@ expectedData:
 legend:
   a:
     label: discarded
-    modified: 946684803
+    modified: 946684804
   b:
     label: first
     modified: 946684800
@@ -13,7 +13,7 @@ legend:
     modified: 946684801
   d:
     label: in west
-    modified: 946684803
+    modified: 946684804
   e:
     label: second
     modified: 946684803
@@ -213,7 +213,7 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:03 2000
+          taken: Sat Jan  1 00:00:04 2000
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         primary: true
         replay:
@@ -242,7 +242,7 @@ sites:
         metadata:
           annotations:
             pv.kubernetes.io/provisioned-by: west.rbd.csi.ceph.com
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:03Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
             rook-clusterset.io/pvc: '{"namespace":"shop","name":"a","labels":{"app":"a"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}},"storageClassName":"block","volumeMode":"Filesystem"},"capacity":"1Gi"}'
             rook-clusterset.io/reclaim-policy: Delete
             rook-clusterset.io/snapshot-interval: 5m
@@ -358,14 +358,14 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.journal:
-        forced-failover/shop/JDRQ5YU7SVFG3DIZIZ4KVPFDWO: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:03Z","ended":"2000-01-01T00:00:03.5Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
+        forced-failover/shop/DM6HQ43ICNS4UXVUQ2DDCPDWQA: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:04Z","ended":"2000-01-01T00:00:04.5Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
     schedules:
     - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
-time: "2000-01-01T00:00:03.5Z"
+time: "2000-01-01T00:00:04.5Z"
 ---
 after: 'write 1, east: patch PersistentVolume'
 sites:
@@ -374,7 +374,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          MSU4AWWQ4UDFTIMFQZ6XHO76RU: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          SVUM5NUSN3A4RO27OP5CUX6RMF: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -389,7 +389,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          MSU4AWWQ4UDFTIMFQZ6XHO76RU: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          SVUM5NUSN3A4RO27OP5CUX6RMF: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -422,7 +422,7 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: demoted
-          taken: Sat Jan  1 00:00:03 2000
+          taken: Sat Jan  1 00:00:04 2000
         primary: null
         snapshotData:
           "1239": aaaab/256
@@ -447,13 +447,13 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:03 2000
+          taken: Sat Jan  1 00:00:04 2000
         - complete: true
           id: 1240
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:03 2000
+          taken: Sat Jan  1 00:00:04 2000
         snapshotData:
           "1240": ddedd/256
 ---
@@ -462,18 +462,18 @@ counter: 1704
 legend:
   g:
     label: in west
-    modified: 946684806
+    modified: 946684807
   h:
     label: second
-    modified: 946684805
+    modified: 946684806
   i:
     label: first
-    modified: 946684805
+    modified: 946684806
 sites:
   east:
     images:
       "1241":
-        created: Sat Jan  1 00:00:04 2000
+        created: Sat Jan  1 00:00:05 2000
         features:
         - exclusive-lock
         - non-primary
@@ -491,16 +491,16 @@ sites:
           sourceID: 1240
           sourceSite: west
           state: non-primary
-          taken: Sat Jan  1 00:00:06 2000
+          taken: Sat Jan  1 00:00:07 2000
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         replay:
-          began: 946684806
+          began: 946684807
           copied: 256
-          dataTime: 946684803
+          dataTime: 946684804
           description: replaying, {"local_snapshot_timestamp":0,"replay_state":"syncing"}
-          lastUpdate: "2000-01-01 00:00:05"
+          lastUpdate: "2000-01-01 00:00:06"
           open: true
-          reported: "2000-01-01T00:00:05Z"
+          reported: "2000-01-01T00:00:06Z"
           state: up+replaying
         size: 1048576
         snapshotData:
@@ -512,11 +512,11 @@ sites:
           annotations:
             rook-clusterset.io/discarded-image: null
     trash:
-    - expires: "2000-01-08T00:00:04Z"
+    - expires: "2000-01-08T00:00:05Z"
       imageID: "1"
-      moved: "2000-01-01T00:00:04Z"
+      moved: "2000-01-01T00:00:05Z"
   west:
     images:
       "208":
         received: 1240
-time: "2000-01-01T00:00:06.832770386Z"
+time: "2000-01-01T00:00:07.832770386Z"

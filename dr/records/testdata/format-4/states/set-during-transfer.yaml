@@ -384,9 +384,9 @@ sites:
         volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T00:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":1241,"complete":true,"sets":["2000-01-01T00:02:02Z"]}}}'
         volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T00:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":1242,"complete":true,"sets":["2000-01-01T00:02:02Z"]}}}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:34.643956264Z","mirrorState":"running"}'
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
+        agent: '{"time":"2000-01-01T00:02:34.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:34.643956264Z"}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
       rook-clusterset.sets:
         last/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"set":"2000-01-01T00:03:04Z","snapshot":2684,"id":"2000-01-01T00:03:04Z","member":true,"minutes":5,"size":2}'
         last/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"set":"2000-01-01T00:03:04Z","snapshot":2683,"id":"2000-01-01T00:03:04Z","member":true,"minutes":5,"size":2}'
@@ -737,10 +737,10 @@ sites:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
         csi.volume.pvc-b61c7b04-d8f7-955c-b837-bfc64feee019: 3e23e816-0039-594a-3389-4f6564e1b134
       rook-clusterset.peer-records:
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:34.643956264Z","mirrorState":"running"}'
+        agent: '{"time":"2000-01-01T00:02:34.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:34.643956264Z"}'
         volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T00:02:33Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":2065,"complete":true,"sets":["2000-01-01T00:02:02Z","2000-01-01T00:02:33Z"]}}}'
         volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T00:02:33Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":2066,"complete":true,"sets":["2000-01-01T00:02:02Z","2000-01-01T00:02:33Z"]}}}'
     versions:
@@ -756,7 +756,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          NOOEARPEOLKO7GESRBXZEKFCB4: '{"holder":"a test","since":"2000-01-01T00:03:05Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"]}'
+          YT3L3DUQQBZAXBUCF7BQ4TTISD: '{"holder":"a test","since":"2000-01-01T00:03:05Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -773,10 +773,10 @@ after: 'write 3, west: patch PersistentVolume'
 sites:
   west:
     kubernetes:
-      PersistentVolume pvc-b61c7b04-d8f7-955c-b837-bfc64feee019:
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:03:05Z","imageID":"415","snapshot":2065,"data":{"time":"2000-01-01T00:02:33Z"},"set":"2000-01-01T00:02:33Z"}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:03:05Z","imageID":"416","snapshot":2686,"data":{"time":"2000-01-01T00:03:04Z"},"set":"2000-01-01T00:02:33Z"}'
 ---
 after: 'write 4, west: save'
 counter: 2791
@@ -786,18 +786,19 @@ sites:
       "2791":
         created: Sat Jan  1 00:03:05 2000
         head: ggggf/256
-        name: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-saved
-        saved: '{"imageID":"415","snapshot":2685,"complete":2065,"size":1048576}'
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
+        parentID: "416"
+        saved: '{"imageID":"416","snapshot":2686,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@2686","data":{"time":"2000-01-01T00:02:33Z"},"parentSnapshot":2686,"asOf":"2000-01-01T00:02:33Z","ofSet":true,"discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000305.643","discardedData":{"time":"2000-01-01T00:03:04Z"}}}'
         size: 0
 ---
 after: 'write 5, west: patch PersistentVolume'
 sites:
   west:
     kubernetes:
-      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+      PersistentVolume pvc-b61c7b04-d8f7-955c-b837-bfc64feee019:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:03:05Z","imageID":"416","snapshot":2686,"data":{"time":"2000-01-01T00:03:04Z"},"set":"2000-01-01T00:02:33Z"}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:03:05Z","imageID":"415","snapshot":2065,"data":{"time":"2000-01-01T00:02:33Z"},"set":"2000-01-01T00:02:33Z"}'
 ---
 after: 'write 6, west: save'
 counter: 2792
@@ -807,9 +808,8 @@ sites:
       "2792":
         created: Sat Jan  1 00:03:05 2000
         head: ggggf/256
-        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
-        parentID: "416"
-        saved: '{"imageID":"416","snapshot":2686,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@2686","data":{"time":"2000-01-01T00:02:33Z"},"parentSnapshot":2686,"asOf":"2000-01-01T00:02:33Z","ofSet":true,"discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000305.643","discardedData":{"time":"2000-01-01T00:03:04Z"}}}'
+        name: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-saved
+        saved: '{"imageID":"415","snapshot":2685,"complete":2065,"size":1048576}'
         size: 0
 ---
 after: 'write 7, west: set_omap'
@@ -928,24 +928,16 @@ sites:
       rook-clusterset.recovery-points:
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000305.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000305.643","time":"2000-01-01T00:03:04Z","discardedFor":"2000-01-01T00:02:33Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command","kept":{"id":"2795","snapshot":2797,"parentSnapshot":2796,"size":1048576}}'
 ---
-after: 'write 15, west: restore'
-counter: 2798
+after: 'write 12, west: hide'
+---
+after: 'write 15, west: note_differences'
+---
+after: 'write 17, west: promote_by_force'
+counter: 2800
 legend:
   i:
     label: two
     modified: 946684985
-sites:
-  west:
-    images:
-      "416":
-        head: giggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfg
----
-after: 'write 12, west: hide'
----
-after: 'write 16, west: note_differences'
----
-after: 'write 17, west: promote_by_force'
-counter: 2800
 sites:
   west:
     images:
@@ -969,6 +961,8 @@ sites:
         snapshotLabels:
           "2799": '{"set":"2000-01-01T00:02:33Z","time":"2000-01-01T00:02:33Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"207","mirrorUUID":"east","until":"2000-01-01T00:09:46.5Z","previous":1240,"previousSet":"2000-01-01T00:02:02Z","previousTime":"2000-01-01T00:02:02Z","userSnapshots":0}'
           "2800": '{"set":"2000-01-01T00:02:33Z","time":"2000-01-01T00:02:33Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"207","mirrorUUID":"east","until":"2000-01-01T00:09:46.5Z","previous":1240,"previousSet":"2000-01-01T00:02:02Z","previousTime":"2000-01-01T00:02:02Z","userSnapshots":0}'
+      "416":
+        head: giggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfggggfg
 ---
 after: 'write 18, west: restore'
 counter: 2801
@@ -988,35 +982,25 @@ sites:
           "2801": ggggf/256
         snapshotLabels:
           "2801": '{"set":"2000-01-01T00:02:33Z","time":"2000-01-01T00:02:33Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"207","mirrorUUID":"east","until":"2000-01-01T00:09:46.5Z","previous":1240,"previousSet":"2000-01-01T00:02:02Z","previousTime":"2000-01-01T00:02:02Z","userSnapshots":0}'
-      "2791":
+      "2792":
         saved: null
 ---
-after: 'write 20, west: reveal'
+after: 'write 19, west: reveal'
 sites:
   west:
     aliases:
       csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-hidden: null
+---
+after: 'write 16, west: restore'
+---
+after: 'write 20, west: set_omap'
+sites:
+  west:
     omaps:
       rook-clusterset.recovery-points:
         restore/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"imageID":"416","point":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@2686","data":{"time":"2000-01-01T00:02:33Z"},"asOf":"2000-01-01T00:02:33Z","ofSet":true,"written":true,"changed":"2000-01-01T00:03:05Z"}'
 ---
-after: 'write 21, west: remove_image'
-sites:
-  west:
-    images:
-      "2791": null
----
-after: 'write 22, west: schedule add'
-sites:
-  west:
-    schedules:
-    - image: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
-      interval: 5m
-      startTime: "1970-01-01T00:00:00+00:00"
----
-after: 'write 19, west: set_omap'
----
-after: 'write 23, west: patch PersistentVolume'
+after: 'write 21, west: patch PersistentVolume'
 sites:
   west:
     kubernetes:
@@ -1025,24 +1009,35 @@ sites:
           annotations:
             rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:03:05Z","imageID":"416","snapshot":2686,"data":{"time":"2000-01-01T00:02:33Z"},"set":"2000-01-01T00:02:33Z"}'
 ---
-after: 'write 24, west: reveal'
+after: 'write 22, west: reveal'
 sites:
   west:
     aliases: null
 ---
-after: 'write 25, west: remove_image'
+after: 'write 24, west: remove_image'
 sites:
   west:
     images:
+      "2791": null
       "2792": null
+---
+after: 'write 25, west: schedule add'
+sites:
+  west:
+    schedules:
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+      interval: 5m
+      startTime: "1970-01-01T00:00:00+00:00"
+---
+after: 'write 23, west: remove_image'
 ---
 after: 'write 26, west: schedule add'
 sites:
   west:
     schedules:
-    - image: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
-    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+    - image: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"

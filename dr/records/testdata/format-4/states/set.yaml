@@ -363,9 +363,9 @@ sites:
         volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"since":"2000-01-01T00:00:01Z"}}'
         volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"since":"2000-01-01T00:00:01Z"}}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:03.643956264Z","mirrorState":"running"}'
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
+        agent: '{"time":"2000-01-01T00:02:03.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:03.643956264Z"}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
       rook-clusterset.sets:
         last/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"set":"2000-01-01T00:02:33Z","snapshot":1860,"id":"2000-01-01T00:02:33Z","member":true,"minutes":5,"size":2}'
         last/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"set":"2000-01-01T00:02:33Z","snapshot":1859,"id":"2000-01-01T00:02:33Z","member":true,"minutes":5,"size":2}'
@@ -710,10 +710,10 @@ sites:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
         csi.volume.pvc-b61c7b04-d8f7-955c-b837-bfc64feee019: 3e23e816-0039-594a-3389-4f6564e1b134
       rook-clusterset.peer-records:
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:03.643956264Z","mirrorState":"running"}'
+        agent: '{"time":"2000-01-01T00:02:03.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:03.643956264Z"}'
         volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T00:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":1241,"complete":true,"sets":["2000-01-01T00:02:02Z"]}}}'
         volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T00:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":1242,"complete":true,"sets":["2000-01-01T00:02:02Z"]}}}'
     versions:
@@ -729,7 +729,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          IKYEZ62FF3W6VI6HWWOLAOFIE3: '{"holder":"a test","since":"2000-01-01T00:02:34Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"]}'
+          JMNBSDMSFHQBRDJZ3JTBXNOY6N: '{"holder":"a test","since":"2000-01-01T00:02:34Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -746,10 +746,10 @@ after: 'write 3, west: patch PersistentVolume'
 sites:
   west:
     kubernetes:
-      PersistentVolume pvc-b61c7b04-d8f7-955c-b837-bfc64feee019:
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:34Z","imageID":"415","snapshot":1241,"data":{"time":"2000-01-01T00:02:02Z"},"set":"2000-01-01T00:02:02Z"}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:34Z","imageID":"416","snapshot":1862,"data":{"time":"2000-01-01T00:02:33Z"},"set":"2000-01-01T00:02:02Z"}'
 ---
 after: 'write 4, west: save'
 counter: 1967
@@ -759,18 +759,19 @@ sites:
       "1967":
         created: Sat Jan  1 00:02:34 2000
         head: eee.e/256
-        name: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-saved
-        saved: '{"imageID":"415","snapshot":1861,"complete":1241,"size":1048576}'
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
+        parentID: "416"
+        saved: '{"imageID":"416","snapshot":1862,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@1862","data":{"time":"2000-01-01T00:02:02Z"},"parentSnapshot":1862,"asOf":"2000-01-01T00:02:02Z","ofSet":true,"discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000234.643","discardedData":{"time":"2000-01-01T00:02:33Z"}}}'
         size: 0
 ---
 after: 'write 5, west: patch PersistentVolume'
 sites:
   west:
     kubernetes:
-      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+      PersistentVolume pvc-b61c7b04-d8f7-955c-b837-bfc64feee019:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:34Z","imageID":"416","snapshot":1862,"data":{"time":"2000-01-01T00:02:33Z"},"set":"2000-01-01T00:02:02Z"}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:34Z","imageID":"415","snapshot":1241,"data":{"time":"2000-01-01T00:02:02Z"},"set":"2000-01-01T00:02:02Z"}'
 ---
 after: 'write 6, west: save'
 counter: 1968
@@ -780,9 +781,8 @@ sites:
       "1968":
         created: Sat Jan  1 00:02:34 2000
         head: eee.e/256
-        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
-        parentID: "416"
-        saved: '{"imageID":"416","snapshot":1862,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@1862","data":{"time":"2000-01-01T00:02:02Z"},"parentSnapshot":1862,"asOf":"2000-01-01T00:02:02Z","ofSet":true,"discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000234.643","discardedData":{"time":"2000-01-01T00:02:33Z"}}}'
+        name: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-saved
+        saved: '{"imageID":"415","snapshot":1861,"complete":1241,"size":1048576}'
         size: 0
 ---
 after: 'write 7, west: set_omap'
@@ -867,10 +867,12 @@ sites:
       rook-clusterset.recovery-points:
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000234.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000234.643","time":"2000-01-01T00:02:33Z","discardedFor":"2000-01-01T00:02:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command"}'
 ---
-after: 'write 12, west: keep'
+after: 'write 13, west: keep'
 counter: 1973
 sites:
   west:
+    aliases:
+      csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-hidden: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
     images:
       "416":
         snapshotData:
@@ -892,53 +894,23 @@ sites:
         userSnapshots:
           "1973": kept
 ---
-after: 'write 13, west: set_omap'
+after: 'write 14, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.recovery-points:
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000234.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000234.643","time":"2000-01-01T00:02:33Z","discardedFor":"2000-01-01T00:02:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command","kept":{"id":"1971","snapshot":1973,"parentSnapshot":1972,"size":1048576}}'
 ---
-after: 'write 14, west: restore'
-counter: 1974
+after: 'write 12, west: hide'
+---
+after: 'write 15, west: note_differences'
+---
+after: 'write 17, west: promote_by_force'
+counter: 1976
 legend:
   g:
     label: one
     modified: 946684954
-sites:
-  west:
-    images:
-      "416":
-        head: ege.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.ee
----
-after: 'write 16, west: set_omap'
-sites:
-  west:
-    aliases:
-      csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-rook-clusterset-hidden: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
-    omaps:
-      rook-clusterset.recovery-points:
-        restore/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"imageID":"416","point":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@1862","data":{"time":"2000-01-01T00:02:02Z"},"asOf":"2000-01-01T00:02:02Z","ofSet":true,"written":true,"changed":"2000-01-01T00:02:34Z"}'
----
-after: 'write 17, west: patch PersistentVolume'
-sites:
-  west:
-    kubernetes:
-      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
-        metadata:
-          annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:34Z","imageID":"416","snapshot":1862,"data":{"time":"2000-01-01T00:02:02Z"},"set":"2000-01-01T00:02:02Z"}'
----
-after: 'write 15, west: hide'
----
-after: 'write 19, west: note_differences'
-sites:
-  west:
-    aliases:
-      csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-hidden: null
----
-after: 'write 20, west: promote_by_force'
-counter: 1976
 sites:
   west:
     images:
@@ -962,11 +934,33 @@ sites:
         snapshotLabels:
           "1975": '{"set":"2000-01-01T00:02:02Z","time":"2000-01-01T00:02:02Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"207","mirrorUUID":"east","until":"2000-01-01T00:04:32Z","previous":413,"userSnapshots":0}'
           "1976": '{"set":"2000-01-01T00:02:02Z","time":"2000-01-01T00:02:02Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"207","mirrorUUID":"east","until":"2000-01-01T00:04:32Z","previous":413,"userSnapshots":0}'
+      "416":
+        head: ege.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.eeee.ee
 ---
-after: 'write 21, west: restore'
+after: 'write 16, west: restore'
+---
+after: 'write 18, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.recovery-points:
+        restore/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"imageID":"416","point":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d@1862","data":{"time":"2000-01-01T00:02:02Z"},"asOf":"2000-01-01T00:02:02Z","ofSet":true,"written":true,"changed":"2000-01-01T00:02:34Z"}'
+---
+after: 'write 19, west: patch PersistentVolume'
+sites:
+  west:
+    kubernetes:
+      PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
+        metadata:
+          annotations:
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:02:34Z","imageID":"416","snapshot":1862,"data":{"time":"2000-01-01T00:02:02Z"},"set":"2000-01-01T00:02:02Z"}'
+---
+after: 'write 21, west: reveal'
 counter: 1977
 sites:
   west:
+    aliases:
+      csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-hidden: null
     images:
       "415":
         head: eee.e/256
@@ -981,8 +975,10 @@ sites:
           "1977": eee.e/256
         snapshotLabels:
           "1977": '{"set":"2000-01-01T00:02:02Z","time":"2000-01-01T00:02:02Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"207","mirrorUUID":"east","until":"2000-01-01T00:04:32Z","previous":413,"userSnapshots":0}'
-      "1967":
+      "1968":
         saved: null
+---
+after: 'write 20, west: restore'
 ---
 after: 'write 22, west: reveal'
 sites:
@@ -993,31 +989,29 @@ after: 'write 23, west: remove_image'
 sites:
   west:
     images:
-      "1967": null
----
-after: 'write 18, west: reveal'
----
-after: 'write 24, west: remove_image'
-sites:
-  west:
-    images:
       "1968": null
 ---
-after: 'write 25, west: schedule add'
+after: 'write 24, west: schedule add'
 sites:
   west:
     schedules:
-    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+    - image: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
+---
+after: 'write 25, west: remove_image'
+sites:
+  west:
+    images:
+      "1967": null
 ---
 after: 'write 26, west: schedule add'
 sites:
   west:
     schedules:
-    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
+    - image: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
-    - image: csi-vol-3e23e816-0039-594a-3389-4f6564e1b134
+    - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
