@@ -23,7 +23,7 @@ func (w *world) tighten(seed uint64) {
 	if seed%tightSeeds != 0 {
 		return
 	}
-	w.spaceRandom = rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // The seed has to repeat the run.
+	w.spaceRandom = rand.New(rand.NewPCG(seed, 1))
 	for _, s := range w.sites() {
 		room := leastObjects + w.spaceRandom.Int64N(mostObjects-leastObjects)
 		w.note("%s has room for %d of %d objects", s.Name, room, poolObjects)

@@ -83,7 +83,7 @@ type world struct {
 func newWorld(model *drtest.World, seed uint64, log *logbook) *world {
 	w := &world{
 		World: model.WithDefaults(), logbook: log, oracle: newOracle(),
-		random: rand.New(rand.NewPCG(seed, 0)), //nolint:gosec // The seed has to repeat the run.
+		random: rand.New(rand.NewPCG(seed, 0)),
 	}
 	// From here on, nothing happens at the same moment as a step of rbd-mirror, whose order would be a matter of luck.
 	time.Sleep(time.Duration(w.random.IntN(60))*time.Second + 137*time.Millisecond)

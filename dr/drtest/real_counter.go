@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/plainceph"
 )
@@ -139,11 +140,18 @@ func (c Counter) FailOverAndBack() CounterFailover {
 	c.T.Helper()
 	command := c.Command()
 	command.Must(ForceWithoutSet)
-	result := CounterFailover{HasSet: !slices.Contains(command.Report.Results[0].Doubts, volume.NoSetDoubt)}
+	lacksSet := func(r run.Result) bool { return slices.Contains(r.Doubts, volume.NoSetDoubt) }
+	result := CounterFailover{HasSet: !slices.ContainsFunc(command.Report.Results, lacksSet)}
 	result.Numbers = c.numbersIn(c.West, result.HasSet)
 	require.Empty(c.T, c.InKernel("cat /run/errors"), "a write has failed")
 	require.NotEmpty(c.T, c.InKernel("pidof counter"))
 	c.Repair()
+	// After a kill of rbd-mirror, the failover can keep a second image for the user, which depends on the volume's.
+	for name := range strings.FieldsSeq(string(c.West.RBD("ls pool"))) {
+		if strings.Contains(name, "-alternative-") {
+			c.West.RBD("rm pool/%s", name)
+		}
+	}
 	c.Command().Must(DeleteNewerWest)
 	return result
 }

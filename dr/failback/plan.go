@@ -165,8 +165,8 @@ func (p *plan) explain(r *run.Runner) error {
 			r.Skip(v, "no forced failover has moved it to %s. To move it to %s, run volume failover", survivor,
 				returned)
 		case needed == isBack && !v.From.Image.Exists() && p.takenOver.Has(v.Key.Namespace):
-			r.WarnOf(v, "%[1]s has no image of it, so it still has the data that it had in %[2]s before the disaster. If "+
-				"the application has deleted it in %[1]s, delete it in %[2]s too", survivor, returned)
+			r.WarnOf(v, "%[1]s has no image of it, so it still has the data that it had in %[2]s before the "+
+				"disaster. If the application has deleted it in %[1]s, delete it in %[2]s too", survivor, returned)
 		case needed == firstCopy:
 			r.Say(v, "it comes back with its namespace, and gets a copy in %s first", returned)
 		case needed == move && v.From.HasClaim():

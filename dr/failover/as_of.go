@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -52,18 +52,13 @@ func adviseOnOthers(all []*delivery, words ...string) error {
 	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
 		others := pvc.Selection{Namespace: namespace}
 		for _, d := range namespaces[namespace] {
-			if d.choice.Exists() && d.Owner.Release != nil {
-				others.Names = append(others.Names, pvc.VolumePrefix+d.Owner.VolumeName())
-			} else if d.choice.Exists() {
-				others.Names = append(others.Names, d.Owner.Key.Name)
+			if d.choice.Exists() {
+				others.Names = append(others.Names, d.Owner.UniqueName())
 			}
 		}
 		lacksPoint := func(d *delivery) bool { return obstacle.IsRefused(d.choice.Err) }
 		if len(others.Names) > 0 && slices.ContainsFunc(namespaces[namespace], lacksPoint) {
-			errs = append(errs, advice.Error{
-				Err:     obstacle.Refuse("to take back only the volumes of namespace %s that have a point, run", namespace),
-				Command: advice.Volume(slices.Concat(words, others.Arguments())...),
-			})
+			errs = append(errs, points.AdviseOnOthers(others, words...))
 		}
 	}
 	return errors.Join(errs...)

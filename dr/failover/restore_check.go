@@ -243,7 +243,7 @@ func (f *restorer) conclude(ctx context.Context, tasks []*restoreTask) error {
 		}
 		return adviseOnOthers(deliveries, "restore", f.home, f.standby, "--as-of", volume.FormatAsOf(f.wish.AsOf))
 	}
-	return nil
+	return nil //nolint:nilerr // The report already has that error.
 }
 
 // showUndo prints the command that brings the discarded data back. That is one for all volumes, unless their data was

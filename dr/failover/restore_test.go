@@ -103,7 +103,8 @@ func finishRestore(d *damage, killed *drtest.Command) {
 		require.NotEqual(t, d.good, want, about)
 		require.ErrorContains(t, err, "--accept=repeated", about)
 	}
-	require.Equal(t, slices.Equal(d.good, want), strings.Contains(again.Output(), "a: restored in east"), about)
+	saysRestored := strings.Contains(again.Output(), "a: restored in east")
+	require.Equal(t, slices.Equal(d.good, want), saysRestored, about)
 	requireRestored(w, want, about)
 	for _, name := range d.Names[1:] {
 		require.True(t, w.East.IsMountable(name), about)

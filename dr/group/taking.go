@@ -2,6 +2,7 @@ package group
 
 import (
 	"hash/crc32"
+	"math"
 	"slices"
 	"time"
 
@@ -83,8 +84,8 @@ func PlanSet(namespace string, all []Member) Plan {
 	var newest, earliest time.Time
 	for _, m := range all {
 		// A killed attempt leaves snapshots but no record, and its ID must not be used again.
-		unrecorded := max(m.Image.Newest().ID, m.Last.Snapshot) - m.Last.Snapshot
-		free := m.Last.SetID().Add(time.Duration(unrecorded+1) * time.Millisecond)
+		unrecorded := min(max(m.Image.Newest().ID, m.Last.Snapshot)-m.Last.Snapshot, math.MaxInt32)
+		free := m.Last.SetID().Add((time.Duration(unrecorded) + 1) * time.Millisecond)
 		earliest = slices.MaxFunc([]time.Time{earliest, free}, time.Time.Compare)
 		newest = slices.MaxFunc([]time.Time{newest, m.Last.SetID()}, time.Time.Compare)
 	}

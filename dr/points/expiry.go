@@ -106,8 +106,8 @@ func expiredIn(subjects []*subject, now time.Time) []target {
 	})
 }
 
-// expiry returns the test for the points that a volume no longer needs. Nothing replaces a point while the original is gone
-// or out of reach, or in a split-brain.
+// expiry returns the test for the points that a volume no longer needs. Nothing replaces a point while the
+// original is gone or out of reach, or in a split-brain.
 func (s *subject) expiry(now time.Time) func(records.Point) bool {
 	var replaced sets.Set[string]
 	if s.IsFollowing && s.policy.TakesPoints() {

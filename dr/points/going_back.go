@@ -67,7 +67,8 @@ func SupersedeSets(ctx context.Context, r *run.Runner, sides ...*volume.Side) er
 		if err != nil {
 			return err
 		}
-		if err := Supersede(ctx, r, inPool[0], slices.Concat(slices.Collect(maps.Values(stored.Points))...)); err != nil {
+		kept := slices.Concat(slices.Collect(maps.Values(stored.Points))...)
+		if err := Supersede(ctx, r, inPool[0], kept); err != nil {
 			return err
 		}
 	}

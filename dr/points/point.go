@@ -14,6 +14,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -64,4 +65,13 @@ func (l List) AsOf(at time.Time, cluster string) (records.Point, error) {
 	return records.Point{}, obstacle.Refuse("it has no recovery point at or before %s. %s has points for these times: "+
 		"%s",
 		at.UTC().Format(time.RFC3339), cluster, strings.Join(times, ", "))
+}
+
+// AdviseOnOthers follows the refusals of the volumes without a point for a time. It has the command for the other
+// volumes of their namespace. words are the name of that command, its contexts and its flags.
+func AdviseOnOthers(others pvc.Selection, words ...string) error {
+	return advice.Error{
+		Err:     obstacle.Refuse("to select only the volumes of namespace %s that have a point, run", others.Namespace),
+		Command: advice.Volume(slices.Concat(words, others.Arguments())...),
+	}
 }

@@ -47,7 +47,8 @@ func ReadRoom(ctx context.Context, s *volume.Side, existing List) (Room, error) 
 	if err != nil {
 		return room, err
 	}
-	osds, err := observe.Once(s, "fullness of "+pool, func() (rbd.Fullness, error) { return s.Pool().Fullness(ctx, pool) })
+	osds, err := observe.Once(s, "fullness of "+pool,
+		func() (rbd.Fullness, error) { return s.Pool().Fullness(ctx, pool) })
 	room.Nearfull, room.Backfillfull = osds.FreeAt(osds.Nearfull, room.Free), osds.FreeAt(osds.Backfillfull, room.Free)
 	return room, s.Cluster.Unreadable("read how full the OSDs are", err)
 }
@@ -162,8 +163,9 @@ func (l *ledger) admit(ctx context.Context, batch []choice) (admission, error) {
 	return l.book(batch, rooms, used)
 }
 
-// book makes the points of a batch expendable, unless their pools would stay above their Floor if all volumes with guaranteed
-// points were overwritten. It refuses them if a pool has too many. rooms and used have an element for each point.
+// book makes the points of a batch expendable, unless their pools would stay above their Floor if all volumes with
+// guaranteed points were overwritten. It refuses them if a pool has too many. rooms and used have an element for each
+// point.
 func (l *ledger) book(batch []choice, rooms []Room, used []int64) (admission, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -26,7 +26,9 @@ func idleRound(tb testing.TB, count int) func() {
 	tb.Helper()
 	const pointsOfEach, volumesPerPart = 30, 250
 	now := time.Date(2027, 1, 31, 23, 30, 0, 0, time.UTC)
-	answers := map[string]json.RawMessage{"clients": []byte("[]"), "pool_space": []byte(`{"available":1}`)}
+	answers := map[string]json.RawMessage{
+		"clients": []byte("[]"), "pool_space": []byte(`{"available":1}`), "fullness": []byte("{}"),
+	}
 	call := func(_ context.Context, request rbd.Request) (json.RawMessage, error) {
 		if request.Operation == "omap_part" {
 			return answers[request.Args[2].(string)], nil

@@ -20,7 +20,9 @@ func shareOSDs(w *drtest.World, ownMebibytes int64, used float64) {
 		west := w.Model.West
 		west.Available = int64((0.95 - used) * (1000 << 20))
 		west.Capacity = west.Available + ownMebibytes<<20
-		west.Fullness = rbd.Fullness{Used: used, Nearfull: 0.85, Backfillfull: 0.9, Full: 0.95, Available: west.Available}
+		west.Fullness = rbd.Fullness{
+			Used: used, Nearfull: 0.85, Backfillfull: 0.9, Full: 0.95, Available: west.Available,
+		}
 	})
 }
 
@@ -53,13 +55,19 @@ func TestWhichPointsAreTakenOnSharedOSDs(t *testing.T) {
 				}
 				require.Equal(t, c.want, got)
 				warnings := strings.Join(w.Command().Status()["a"].Warnings, "\n")
-				require.Equal(t, c.want == "none", strings.Contains(warnings, "an OSD of pool pool is nearfull"))
+				require.Equal(t, c.want == "none", strings.Contains(warnings, "is nearfull"))
 			})
 		})
 	}
 }
 
 func TestDefaultsExpendablePointsYieldToANearfullClusterAsLongAsThatFreesSomething(t *testing.T) {
+	annotated := func(value string) func(*drtest.World) {
+		return func(w *drtest.World) {
+			makeExpendable(w)
+			w.West.AskForPoints(value)
+		}
+	}
 	for name, c := range map[string]struct {
 		prepare func(*drtest.World)
 		// frees is what each deletion frees, in MiB.
@@ -69,8 +77,8 @@ func TestDefaultsExpendablePointsYieldToANearfullClusterAsLongAsThatFreesSomethi
 		"each deletion frees space":   {makeExpendable, 1, nil},
 		"the first one frees nothing": {makeExpendable, 0, writes[1:3]},
 		"they are guaranteed":         {func(*drtest.World) {}, 1, writes[:3]},
-		"somebody has asked for them": {func(w *drtest.World) { makeExpendable(w); w.West.AskForPoints("24x1h") }, 1, writes[:3]},
-		"they are on hold":            {func(w *drtest.World) { makeExpendable(w); w.West.AskForPoints("hold") }, 1, writes[:3]},
+		"somebody has asked for them": {annotated("24x1h"), 1, writes[:3]},
+		"they are on hold":            {annotated("hold"), 1, writes[:3]},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
@@ -172,7 +180,7 @@ func TestUnattendedRepairLeavesTheReserveOfProduction(t *testing.T) {
 		h.Settle()
 		for who, s := range h.Statuses("a") {
 			require.Equal(t, status.Problem, s.State, who)
-			require.Contains(t, strings.Join(s.Problems, "\n"), "waits with the repair, because", who)
+			require.Contains(t, strings.Join(s.Problems, "\n"), "has put off the repair, because", who)
 		}
 		require.Contains(t, w.West.Read("a"), "damage")
 

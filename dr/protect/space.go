@@ -52,8 +52,8 @@ func checkShares(ctx context.Context, copies []volume.Pair, sizeOf func(*volume.
 		others = ", of which other new copies need " + volume.FormatBytes(total-size)
 	}
 	refusal := obstacle.Refuse("its data needs %s in %s, but pool %s there has only %s free%s. Add capacity, or raise "+
-		"the pool's quota. Discarded copies and recovery points count as used, and volume status shows them. For a PVC "+
-		"that is labeled for protection, the volume agent deletes expendable points if that makes it fit",
+		"the pool's quota. Discarded copies and recovery points count as used, and volume status shows them. For a "+
+		"PVC that is labeled for protection, the volume agent deletes expendable points if that makes it fit",
 		volume.FormatBytes(size), copies[len(copies)-1].To.Cluster.Name, free.DataPool,
 		volume.FormatBytes(free.Available), others)
 	if next := copies[len(copies)-1]; next.To == next.From {

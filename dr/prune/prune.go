@@ -71,7 +71,7 @@ func RunOlderThan(ctx context.Context, o run.Options, a, b volume.Cluster, age t
 		}
 		r.WayBack.Text = "To keep a volume whose original hasn't been deleted yet, run volume rebind for it, " +
 			"and then volume protect"
-		run.Steps(ctx, r, volumes, pruner{Remover: unprotect.Remover{Runner: r}, olderThan: age}.steps())
+		run.Steps(ctx, r, volumes, pruner{Runner: r, olderThan: age}.steps())
 		return nil
 	})
 }
@@ -144,7 +144,7 @@ func (p pruner) choose(_ context.Context, v *volume.Volume) error {
 		if onlyWantsOld {
 			return p.leave(v, "it isn't primary in exactly one cluster, so it is unknown whether it is released")
 		}
-		return nil //nolint:nilerr // The next step refuses it.
+		return nil
 	}
 	// Unlike FindRelease, this also finds a volume whose mirroring an interrupted run has ended.
 	v.Release = v.From.Release(v.To.RecordedRelease(), time.Now())

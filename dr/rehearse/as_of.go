@@ -8,6 +8,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
@@ -148,10 +149,12 @@ func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedV
 		return err
 	}
 	var errs []error
+	others, lacksPoint := pvc.Selection{Namespace: r.source}, false
 	for _, v := range volumes {
 		best := candidatesFor(v, volumes)
 		switch {
 		case len(best) == 0 && v.choice.Err != nil:
+			lacksPoint = lacksPoint || obstacle.IsRefused(v.choice.Err)
 			errs = append(errs, volume.FailureOf(v, v.choice.Err))
 		case len(best) == 0:
 			errs = append(errs, volume.FailureOf(v, obstacle.Refuse("its data has changed in the meantime. Run this "+
@@ -161,7 +164,13 @@ func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedV
 		case !slices.Contains(best, v):
 			r.Skip(v, "another volume has had the same PVC, and the rehearsal uses that one. To choose this one, "+
 				"run the command with %s", v.Arguments())
+		default:
+			others.Names = append(others.Names, v.UniqueName())
 		}
+	}
+	if lacksPoint && len(others.Names) > 0 {
+		errs = append(errs, points.AdviseOnOthers(others, "rehearse", volumes[0].From.Cluster.Name, r.target.Name,
+			"--into", r.into, "--as-of", volume.FormatAsOf(r.wish.AsOf)))
 	}
 	return errors.Join(errs...)
 }

@@ -96,7 +96,7 @@ func TestRehearsalOfAPointIsRefusedWithoutAnyWrite(t *testing.T) {
 		},
 		"one volume without points": func(w *drtest.World, good, _ time.Time) (drtest.Action, string) {
 			w.WithProtected("b")
-			return drtest.RehearseAsOf(good), "b: it didn't exist at"
+			return drtest.RehearseAsOf(good), "--into trial --as-of " + good.Format(time.RFC3339) + " -n shop a`"
 		},
 		"a protected namespace": func(w *drtest.World, good, _ time.Time) (drtest.Action, string) {
 			w.WithProtected("trial/c")

@@ -35,7 +35,7 @@ func WarnOfPointLoss(ctx context.Context, r *run.Runner, copies []*volume.Side) 
 	}
 	slices.Sort(namespaces)
 	r.Warn("%[1]s is short of space, so its volume agent begins to delete the recovery points of these namespaces "+
-		"%[2]s: %[3]s. If you may still need them, annotate the namespaces in %[1]s with %[4]s=hold, and watch the free "+
-		"space.", copies[0].Cluster.Name, when,
+		"%[2]s: %[3]s. If you may still need them, annotate the namespaces in %[1]s with %[4]s=hold, and watch "+
+		"the free space.", copies[0].Cluster.Name, when,
 		reason.Shorten(strings.Join(slices.Compact(namespaces), ", "), maxListBytes), v1alpha1.RecoveryPointsAnnotation)
 }

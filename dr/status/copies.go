@@ -211,8 +211,8 @@ func checkVerification(v *verdict) {
 		v.add(last.CheckNotDamaged())
 		for _, s := range v.seen.Sites {
 			if why := s.Agent.Record.RepairProblem; why != "" && !s.Agent.IsSilent {
-				v.addProblem("the volume agent in %s waits with the repair, because %s. Add capacity there, or repair "+
-					"it yourself", s.Cluster.Name, records.QuoteAgent(why))
+				v.addProblem("the volume agent in %s has put off the repair, because %s", s.Cluster.Name,
+					records.QuoteAgent(why))
 			}
 		}
 		return

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
@@ -86,16 +85,18 @@ func markTogether(ctx context.Context, all []holding) error {
 		if first == nil {
 			continue
 		}
-		count := 1 + sort.Search(len(times)-1, func(i int) bool {
-			if err != nil {
-				return true
-			}
+		alsoShort, _ := slices.BinarySearchFunc(times[1:], 0, func(at time.Time, _ int) int {
 			var shortage *points.Shortage
-			shortage, err = points.FindShortage(ctx, restorationsAsOf(all, times[i+1]), points.ByVersions)
-			return shortage == nil
+			if err == nil {
+				shortage, err = points.FindShortage(ctx, restorationsAsOf(all, at), points.ByVersions)
+			}
+			if shortage != nil {
+				return -1
+			}
+			return 0
 		})
 		for _, h := range all {
-			h.shown.markShortage(times[:count], first)
+			h.shown.markShortage(times[:1+alsoShort], first)
 		}
 		if err != nil {
 			return err

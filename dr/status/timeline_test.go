@@ -55,7 +55,9 @@ func TestListOfTimesSaysWhatEachPVCGets(t *testing.T) {
 	report := status.Report{Sites: [2]status.Site{{Name: "east"}, {Name: "west"}}, Volumes: []status.Status{
 		with("a", point(0, plain), point(time.Hour, plain), point(2*time.Hour, set), point(3*time.Hour, partial)),
 		with("b", point(time.Hour+2*time.Second, records.PointSummary{IsUnverified: true}), point(2*time.Hour, set)),
-		released, {Namespace: "shop", Claim: "cache", State: status.Unprotected}, {Namespace: "wiki", Claim: "pages"},
+		released,
+		{Namespace: "shop", Claim: "cache", State: status.Unprotected},
+		{Namespace: "wiki", Claim: "pages"},
 	}}
 	var printed strings.Builder
 	plugin.PrintPoints(&printed, report)

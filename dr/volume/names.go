@@ -31,6 +31,15 @@ func (v *Volume) Arguments() string {
 	return fmt.Sprintf("-n %s %s%s", v.Key.Namespace, pvc.VolumePrefix, v.VolumeName())
 }
 
+// UniqueName returns the name that selects the volume in its namespace. That of its PVC may stand for another volume
+// once it has been released.
+func (v *Volume) UniqueName() string {
+	if v.Release != nil || v.To.IsMarkedReleased() {
+		return pvc.VolumePrefix + v.VolumeName()
+	}
+	return v.Key.Name
+}
+
 // AsOfFlags returns the flags of a failover that goes back to a time.
 func AsOfFlags(at time.Time) string { return "--force --as-of " + FormatAsOf(at) }
 

@@ -171,15 +171,11 @@ func (s *groupedSite) timesToLook(n int, began time.Time, every rbd.Interval, ha
 
 // dataTimes returns the times of the data that a forced failover would give the members of a group.
 func (s *groupedSite) dataTimes(n int) (times []time.Time, isSet bool) {
-	var held [][]time.Time
+	held := group.Holdings{}
 	for _, name := range s.groups[n] {
 		// East removes a snapshot as soon as west has the next one, so it has to be read first.
 		original, copied := s.East.Image(name), s.West.Image(name)
-		var sets []time.Time
-		for _, part := range group.PartsOf(copied, namespaceOf(n), group.Restarts{}) {
-			sets = append(sets, part.Set)
-		}
-		held = append(held, sets)
+		held[s.West.SideOf(name).Location] = group.PartsOf(copied, namespaceOf(n), group.Evidence{})
 		complete, _ := copied.NewestComplete()
 		for _, snapshot := range original.Snapshots {
 			if snapshot.ID == complete.Namespace.PrimaryID {
@@ -187,8 +183,8 @@ func (s *groupedSite) dataTimes(n int) (times []time.Time, isSet bool) {
 			}
 		}
 	}
-	if set := group.NewestCommon(held); !set.IsZero() {
-		return slices.Repeat([]time.Time{set}, len(held)), true
+	if set := held.NewestWhole(); len(set.Parts) == len(held) {
+		return slices.Repeat([]time.Time{set.Time}, len(held)), true
 	}
 	return times, false
 }
