@@ -86,3 +86,15 @@ func TestSameRelativeTimeAfterASecondMistakeChoosesTheNewPoint(t *testing.T) {
 		w.East.RequireInstant(second, "after the second restore")
 	})
 }
+
+func TestForcedFailoverIsNotTakenForARepetitionOfAnEarlierRestore(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		d := withDamage(w, "a", "b")
+		w.Command("a").Must(drtest.RestoreAsOf(d.before))
+		w.Command().Must(drtest.ToWest)
+		w.West.Write("a", "second mistake")
+		w.Disaster()
+		w.Command().Must(drtest.ForceWestAsOf(d.before))
+		w.West.RequireInstant(drtest.Instant{"a": d.good, "b": d.good}, "the point")
+	})
+}

@@ -55,7 +55,7 @@ func (w Wish) Settle(ctx context.Context, listings []*Listing, now time.Time) (W
 	// pods can write, so it has to be repeatable at any time.
 	isOnlyReturning := len(interrupted) > 0 && len(volume.Filter(interrupted, w.isWritten)) == len(interrupted)
 	if w.isNew = beginsOthers || w.Returns && !isOnlyReturning; w.Returns || w.isNew {
-		if err := volume.ForEach(finished, func(l *Listing) error { return l.findLaterWrites(ctx) }); err != nil {
+		if err := volume.ForEach(finished, func(l *Listing) error { return l.findLaterWrites(ctx, w) }); err != nil {
 			return w, err
 		}
 	}
@@ -99,15 +99,19 @@ func (w Wish) isInterrupted(l *Listing) bool {
 // isWritten returns whether the volume got the point in its record from the same kind of command. A copy can have
 // received any data since, unless that command is one that ends with a copy.
 func (w Wish) isWritten(l *Listing) bool {
-	isInForce := l.isUsable() && !w.Returns || l.Restore.Returns && w.Returns
-	return l.Restore.IsWritten && isInForce
+	if w.Returns {
+		return l.Restore.IsWritten && l.Restore.Returns
+	}
+	// A forced failover can finish an interrupted restore, but has nothing to do with one that had ended.
+	isOwn := !l.Restore.Returns || l.Image.IsHidden || l.LastForcedFailover() != nil
+	return l.Restore.IsWritten && l.isUsable() && isOwn
 }
 
 // findLaterWrites compares the image that pods use with the point that it has gone back to. Nothing else would do,
 // because Ceph removes the snapshots of that time. If the point is gone, the volume counts as written.
-func (l *Listing) findLaterWrites(ctx context.Context) error {
+func (l *Listing) findLaterWrites(ctx context.Context, w Wish) error {
 	live := l.Side
-	if l.Restore.Returns {
+	if w.Returns {
 		live = l.Peer
 	}
 	point := l.findPoint(l.Restore.Point, l.Restore.Data).Point
