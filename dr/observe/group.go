@@ -132,7 +132,7 @@ func Parts(ctx context.Context, s *volume.Side, original rbd.Image) ([]group.Par
 	if evidence.Original = original; s.Image.Report.IsError() {
 		evidence.Failed = time.Now()
 	}
-	return group.PartsOf(s.Image, s.Claim.Namespace, evidence), nil
+	return group.PartsOf(s.Image, s.Owner.Key.Namespace, evidence), nil
 }
 
 // HasSets returns whether the side's pool may have copies with sets, which takes a volume agent.
