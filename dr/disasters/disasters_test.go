@@ -124,6 +124,7 @@ func play(t *testing.T, seed uint64, log *logbook) {
 				lots = append(lots, slices.Repeat([]operation{o}, o.weights[w.phase])...)
 			}
 			pick(w, lots).do(w)
+			w.makeRoomForTrash()
 			w.passSome()
 			w.checkNeverFull()
 		}

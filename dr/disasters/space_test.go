@@ -33,6 +33,21 @@ func (w *world) tighten(seed uint64) {
 	}
 }
 
+// makeRoomForTrash is the admin who has agreed that a discarded image takes space for a week. Without that, a few
+// failbacks leave the application itself no room to write, whatever the commands and the agents do.
+func (w *world) makeRoomForTrash() {
+	if w.spaceRandom == nil {
+		return
+	}
+	for _, s := range w.sites() {
+		w.Model.Edit(func() {
+			inTrash := s.model.StoredInTrash()
+			s.model.OtherData -= inTrash - s.roomForTrash
+			s.roomForTrash = inTrash
+		})
+	}
+}
+
 // executeSqueezed is execute for a command that goes back to a point while the application is stopped. In a tight run,
 // others can take nearly all the room that is left for that long, so that only the command's own check protects a pool.
 func (w *world) executeSqueezed(i invocation) ending {

@@ -46,6 +46,8 @@ type site struct {
 
 	model *drtest.ModelSite
 	agent *drtest.Agent
+	// roomForTrash is what has been added to the room of a tight pool for the images in its trash.
+	roomForTrash int64
 }
 
 // disk is one volume. Several can have had the same PVC name, but each has its own id.

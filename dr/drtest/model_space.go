@@ -81,6 +81,14 @@ func (s *ModelSite) countUses() map[poolObject]int {
 // Stored returns the bytes that the pool stores, including OtherData. Call it inside Model.Edit.
 func (s *ModelSite) Stored() int64 { return s.OtherData + int64(len(s.countUses()))*ObjectSize }
 
+// StoredInTrash returns the bytes that only the images in rbd-mirror's trash take. Call it inside Model.Edit.
+func (s *ModelSite) StoredInTrash() int64 {
+	all, trash := s.Stored(), s.trash
+	defer func() { s.trash = trash }()
+	s.trash = nil
+	return all - s.Stored()
+}
+
 func (s *ModelSite) freeSpace(pool string) rbd.Space {
 	if s.Quota == 0 {
 		return rbd.Space{DataPool: pool, Available: s.Available, Capacity: s.Capacity}
