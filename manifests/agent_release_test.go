@@ -26,7 +26,9 @@ func anyFields(group, kind, plural string) *apiextensionsv1.CustomResourceDefini
 
 // newHelmShell starts an API server that has nothing of rook-clusterset, and returns a function that runs a script
 // with helm and kubectl for it.
-func newHelmShell(t *testing.T) func(t *testing.T, script string) string {
+func newHelmShell(
+	t *testing.T, more ...*apiextensionsv1.CustomResourceDefinition,
+) func(t *testing.T, script string) string {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("starts an API server")
@@ -38,6 +40,7 @@ func newHelmShell(t *testing.T) func(t *testing.T, script string) string {
 		anyFields("ceph.rook.io", "CephCluster", "cephclusters"),
 		anyFields("cert-manager.io", "Issuer", "issuers"), anyFields("cert-manager.io", "Certificate", "certificates"),
 	}
+	empty.CRDs = append(empty.CRDs, more...)
 	_, err = empty.Start()
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, empty.Stop()) })
@@ -84,6 +87,11 @@ YAML`)
 
 	t.Run("a new agent goes to the CephCluster, and not to the operator", func(t *testing.T) {
 		require.Contains(t, run(t, dryRun+"--set 'namespaces={rook-ceph,storage}'"), "- --namespace=storage")
+	})
+	t.Run("without a CephCluster, rook-ceph is no better than another namespace", func(t *testing.T) {
+		out := run(t, dryRun+"--set 'namespaces={rook-ceph,default}'")
+		require.NotContains(t, out, "- --namespace=")
+		require.Contains(t, out, "Set agent.namespace")
 	})
 	t.Run("the agent of the plain manifest isn't taken over", func(t *testing.T) {
 		run(t, "kubectl -n rook-ceph create deployment rook-clusterset-agent --image=agent")

@@ -86,7 +86,6 @@ func TestTheNamespaceOfTheAgent(t *testing.T) {
 	const reused = "agent: {enabled: null, namespace: rook-ceph}"
 	for values, want := range map[string]string{
 		"namespaces: [storage]":                                "storage",
-		"namespaces: [storage, rook-ceph]":                     "rook-ceph",
 		"namespaces: [storage]\n" + withPools:                  "rook-ceph",
 		"namespaces: [storage]\nagent: {namespace: rook-ceph}": "rook-ceph",
 		"namespaces: [storage]\n" + reused:                     "storage",
@@ -197,6 +196,7 @@ func TestABadValueOfTheAgentIsRefused(t *testing.T) {
 	for name, test := range map[string]struct{ values, says string }{
 		"nothing to install":           {withoutManager + withoutAgent, "are both false"},
 		"nowhere to install":           {withoutManager + "namespaces: [a, b]", "set agent.namespace"},
+		"rook-ceph would be a guess":   {"namespaces: [storage, rook-ceph]", "set agent.namespace"},
 		"data pools without pools":     {`agent: {dataPools: [ec]}`, "pass --data-pool to connect"},
 		"a pool that widens the key":   {`agent: {pools: ["a, allow *"]}`, `at '/agent/pools/0'`},
 		"a pool that isn't in a list":  {`agent: {pools: replicapool}`, `at '/agent/pools'`},

@@ -27,7 +27,7 @@ func TestTheNotesAskForARangeIfTheProviderNeedsOne(t *testing.T) {
 	require.Contains(t, withRanges, "kubectl annotate namespace rook-ceph rook-clusterset.io/cidr=")
 
 	// The first namespace can be that of Rook's operator.
-	withTwo := notes(map[string]any{"namespaces": []any{"rook-operator", "rook-ceph"}})
+	withTwo := notes(map[string]any{"namespaces": []any{"rook-operator", "storage"}})
 	require.Contains(t, withTwo, "plan -n NAMESPACE")
 
 	require.Contains(t, notes(nil), "It idles until you connect a pool")

@@ -39,12 +39,14 @@ Returns "true" unless the values turn the volume agent off. Only an explicit fal
 {{- end }}
 {{- end }}
 {{- end }}
-{{- $candidates := default .Values.namespaces $withCeph }}
 {{- /* An agent with a list of pools has always been in rook-ceph by default, and would lose its key if it moved. */}}
-{{- if or .Values.agent.pools (has "rook-ceph" $candidates) }}
+{{- if or .Values.agent.pools (has "rook-ceph" $withCeph) }}
 {{- print "rook-ceph" }}
-{{- else if eq (len $candidates) 1 }}
-{{- first $candidates }}
+{{- else if eq (len (default .Values.namespaces $withCeph)) 1 }}
+{{- first (default .Values.namespaces $withCeph) }}
+{{- else if and (has "rook-ceph" .Values.namespaces) (not (lookup "v1" "Namespace" "" "kube-system")) }}
+{{- /* rook-ceph may only have Rook's operator. But it may also have an agent, which Argo CD would prune if we left it out. */}}
+{{- fail "the chart is rendered without access to the cluster, so it can't tell which of your namespaces has the CephCluster: set agent.namespace to that namespace, or set agent.enabled=false if you only need global IPs" }}
 {{- end }}
 {{- end }}
 
