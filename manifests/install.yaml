@@ -822,6 +822,14 @@ rules:
   - apiGroups: [ceph.rook.io]
     resources: [cephblockpools]
     verbs: [get]
+  # The check alerts.
+  - apiGroups: [monitoring.coreos.com]
+    resources: [prometheuses]
+    verbs: [list]
+  - apiGroups: [monitoring.coreos.com]
+    resources: [prometheusrules, servicemonitors]
+    resourceNames: [rook-clusterset, rook-clusterset-agent]
+    verbs: [get]
   # The check rights.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles, roles]

@@ -24,6 +24,8 @@ const (
 	FallbackRanges Setting = "fallback.cidrs"
 	GlobalRange    Setting = "flags.global-cidr"
 	ClusterID      Setting = "flags.cluster-id"
+
+	MonitoringLabels Setting = "monitoring.labels"
 )
 
 // Reapply returns a sentence that tells the admin to restore the installation's objects. It doesn't include a command,

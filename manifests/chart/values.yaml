@@ -20,8 +20,8 @@ agent:
   # Only with pools. The pools that their StorageClasses name in the dataPool parameter, such as erasure-coded ones.
   dataPools: []
   # The namespace of the CephCluster. The agent runs there, because it mounts Secrets that Rook writes. By default, an agent stays where it
-  # is, and a new one goes to the entry of namespaces that has the CephCluster. If that leaves a choice, or with pools, it goes to rook-ceph.
-  # If rook-ceph isn't among the choices, the chart leaves the agent out until you set this value.
+  # is, and a new one goes to the entry of namespaces that has the CephCluster. If rook-ceph is one of several that have one, or with pools,
+  # it goes to rook-ceph. If the chart can't tell, as with several namespaces under Argo CD, it asks you to set this value.
   namespace: ""
   # The agent uses Ceph's libraries from this image. Set it to spec.cephVersion.image of your CephCluster.
   cephImage: quay.io/ceph/ceph:v20.2.4
@@ -192,7 +192,8 @@ monitoring:
   # With {enabled: true} or {enabled: false}, one of them is installed or omitted, whatever monitoring.enabled says.
   serviceMonitor: {}
   prometheusRule: {}
-  # Labels with which Prometheus selects ServiceMonitors and rules, for example {release: kube-prometheus-stack}.
+  # Labels with which Prometheus selects ServiceMonitors and rules, for example {release: kube-prometheus-stack}. By default, Helm takes
+  # them from the selectors of the cluster's Prometheus, which `helm template` and Argo CD can't see.
   labels: {}
   # ServiceAccount of Prometheus. It gets the right to find the pods.
   prometheus:

@@ -44,7 +44,7 @@ func runWithoutManager(ctx context.Context, e *Env) Report {
 	if result.Verdict != outcome.OK {
 		result.Link = Page + "#" + AgentCheck
 	}
-	return append(Report{result}, checkAgents(ctx, e)...)
+	return slices.Concat(Report{result}, checkAgents(ctx, e), checkAlerts(ctx, e, false))
 }
 
 func checkManagerIsNotNeeded(ctx context.Context, e *Env) (outcome.Outcome, error) {
@@ -69,11 +69,7 @@ func checkAgents(ctx context.Context, e *Env) (report Report) {
 		if err != nil {
 			found = unknown(err)
 		}
-		result := Result{Check: AgentCheck, Outcome: found}
-		if found.Verdict != outcome.OK {
-			result.Link = Page + "#" + AgentCheck
-		}
-		report = append(report, result)
+		report = append(report, resultOf(AgentCheck, found))
 	}
 	agents, err := e.agents(ctx, e.Namespace)
 	var unserved string

@@ -103,6 +103,14 @@ type Result struct {
 	Link string `json:"link,omitempty"`
 }
 
+func resultOf(check string, found outcome.Outcome) Result {
+	result := Result{Check: check, Outcome: found}
+	if found.Verdict != outcome.OK || !found.Do.IsZero() {
+		result.Link = Page + "#" + check
+	}
+	return result
+}
+
 // Report has a result for each check.
 type Report []Result
 
@@ -110,7 +118,7 @@ type Report []Result
 const Page = advice.Docs + "operate/troubleshooting.md"
 
 // Run runs all checks at the same time, or those that apply before the installation. The results for the volume agent
-// come last, if the cluster uses it.
+// and the alerts come last, if the cluster uses them.
 func Run(ctx context.Context, env *Env) Report {
 	env.supported = sync.OnceValues(func() ([]inventory.Snapshot, error) { return env.readSupported(ctx) })
 	checks := slices.DeleteFunc(Checks(env.Resolver), func(c Check) bool { return env.Before && !c.Before })
@@ -121,18 +129,14 @@ func Run(ctx context.Context, env *Env) Report {
 	var running sync.WaitGroup
 	for i, check := range checks {
 		running.Go(func() {
-			finding := check.runTracked(ctx, env)
-			report[i] = Result{Check: check.Name, Outcome: finding}
-			if finding.Verdict != outcome.OK || !finding.Do.IsZero() {
-				report[i].Link = Page + "#" + check.Name
-			}
+			report[i] = resultOf(check.Name, check.runTracked(ctx, env))
 		})
 	}
 	running.Wait()
 	if env.Before {
 		return report
 	}
-	return slices.Concat(report, checkAgents(ctx, env))
+	return slices.Concat(report, checkAgents(ctx, env), checkAlerts(ctx, env, true))
 }
 
 // Warnings runs one check for another command, and returns its warning or failure with the remedy, if it has one. The

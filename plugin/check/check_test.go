@@ -62,7 +62,7 @@ func TestEachCheckHasASectionInItsOrder(t *testing.T) {
 	for _, check := range Checks(resolver.New(balancer, providers(nil).Registered()[0])) {
 		names = append(names, check.Name)
 	}
-	require.Equal(t, append(names, AgentCheck), sections)
+	require.Equal(t, append(names, AgentCheck, AlertsCheck), sections)
 }
 
 var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

@@ -78,8 +78,7 @@ func (o connectOptions) check(cmd *cobra.Command, s site) (check.Report, error) 
 	var report check.Report
 	output.WaitFor(cmd.Context(), cmd.ErrOrStderr(), o.timeout, func(ctx context.Context) error {
 		env.Now = time.Now()
-		// Mirroring doesn't need the volume agent, and the agent's checks can't pass until this command has run.
-		report = slices.DeleteFunc(check.Run(ctx, &env), isAboutAgent)
+		report = slices.DeleteFunc(check.Run(ctx, &env), isBesideMirroring)
 		failed := slices.IndexFunc(report, preventsConnect)
 		if failed < 0 {
 			return nil
@@ -136,7 +135,11 @@ func describeResult(r check.Result) string {
 	return fmt.Sprintf("the %s check reports: %s", r.Check, r.Found)
 }
 
-func isAboutAgent(r check.Result) bool { return r.Check == check.AgentCheck }
+// isBesideMirroring returns whether a result is about the alerts or the volume agent. Mirroring needs neither, and the
+// agent's checks can't pass until connect has run.
+func isBesideMirroring(r check.Result) bool {
+	return r.Check == check.AgentCheck || r.Check == check.AlertsCheck
+}
 
 // preventsConnect returns whether the result is a failure that has to be fixed first. The health check is exempt,
 // because it also fails for an outdated token, which is what connect is there to fix. Any other problem that it finds

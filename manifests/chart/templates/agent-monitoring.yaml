@@ -24,7 +24,7 @@ metadata:
   name: rook-clusterset-agent
   namespace: {{ $namespace }}
   labels:
-    {{- include "rook-clusterset.agent-labels-with" (list . (default dict .Values.monitoring.labels)) | nindent 4 }}
+    {{- include "rook-clusterset.agent-labels-with" (list . (include "rook-clusterset.monitoring-labels" (list . "serviceMonitor") | fromJson)) | nindent 4 }}
 spec:
   {{- (.Files.Get "files/agent-service-monitor.yaml" | fromYaml).spec | toYaml | nindent 2 }}
 ---
@@ -68,7 +68,7 @@ metadata:
   name: rook-clusterset-agent
   namespace: {{ $namespace }}
   labels:
-    {{- include "rook-clusterset.agent-labels-with" (list . (default dict .Values.monitoring.labels)) | nindent 4 }}
+    {{- include "rook-clusterset.agent-labels-with" (list . (include "rook-clusterset.monitoring-labels" (list . "rule") | fromJson)) | nindent 4 }}
 spec:
   {{- (.Files.Get "files/agent-prometheus-rule.yaml" | fromYaml).spec | toYaml | nindent 2 }}
 {{- end }}

@@ -5,7 +5,7 @@ metadata:
   name: rook-clusterset
   namespace: {{ .Release.Namespace }}
   labels:
-    {{- include "rook-clusterset.labels-with" (list . .Values.monitoring.labels) | nindent 4 }}
+    {{- include "rook-clusterset.labels-with" (list . (include "rook-clusterset.monitoring-labels" (list . "serviceMonitor") | fromJson)) | nindent 4 }}
 spec:
   {{- (.Files.Get "files/service-monitor.yaml" | fromYaml).spec | toYaml | nindent 2 }}
 {{- end }}
