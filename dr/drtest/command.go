@@ -246,16 +246,20 @@ func (s *Site) Cluster(c *Command) volume.Cluster {
 		})
 		return result, err
 	}
-	return volume.Cluster{Name: s.Name, Client: s.clientFor(c), RBD: func(namespace string) rbd.Caller {
+	rbdIn := func(namespace string) rbd.Caller {
 		if namespace != "rook-"+s.Name {
 			return func(context.Context, rbd.Request) (json.RawMessage, error) { return nil, toolbox.ErrMissing }
 		}
 		return call
-	}}
+	}
+	return volume.Cluster{Name: s.Name, Client: s.clientFor(c), RBD: rbdIn, Exec: s.execFor(c)}
 }
 
 func (s *Site) clientFor(c *Command) client.Client {
 	write := func(verb string, o client.Object, send func() error) error {
+		if IsProbe(o) {
+			return c.request(s, "", send)
+		}
 		switch o.(type) {
 		case *corev1.ConfigMap, *v1alpha1.StandbyClaims:
 			// The locks and the agent's list don't change a volume.
@@ -264,7 +268,7 @@ func (s *Site) clientFor(c *Command) client.Client {
 		return c.request(s, verb+" "+strings.TrimPrefix(fmt.Sprintf("%T", o), "*v1."), send)
 	}
 	type api = client.WithWatch
-	return interceptor.NewClient(s.Admin, interceptor.Funcs{
+	return interceptor.NewClient(s.withNodes(), interceptor.Funcs{
 		Get: func(ctx context.Context, to api, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 			return c.request(s, "", func() error { return to.Get(ctx, key, o) })
 		},
@@ -291,7 +295,7 @@ func (s *Site) clientFor(c *Command) client.Client {
 			return write("patch", o, func() error { return to.Patch(ctx, o, p, opts...) })
 		},
 		Delete: func(ctx context.Context, to api, o client.Object, opts ...client.DeleteOption) error {
-			if _, isPod := o.(*corev1.Pod); isPod {
+			if _, isPod := o.(*corev1.Pod); isPod && !IsProbe(o) {
 				return write("delete", o, func() error {
 					if c.hasGroups.Load() {
 						s.restartMirrorPod()

@@ -287,6 +287,16 @@ func (s *Site) Add(objects ...client.Object) {
 	}
 }
 
+// AddWithStatus creates a pod, and gives it its status, which an API server ignores in a new object.
+func (s *Site) AddWithStatus(pod *corev1.Pod) {
+	s.T.Helper()
+	status := pod.Status
+	s.Add(pod)
+	status.QOSClass = pod.Status.QOSClass
+	pod.Status = status
+	require.NoError(s.T, s.Admin.Status().Update(s.T.Context(), pod))
+}
+
 // Apply creates the object of a YAML manifest.
 func (s *Site) Apply(manifest string) {
 	s.T.Helper()

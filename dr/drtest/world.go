@@ -94,6 +94,8 @@ type Site struct {
 	Admin client.WithWatch
 	// IsDown makes the API server fail, and with it the toolbox.
 	IsDown atomic.Bool
+	// Network is what the pod of a rehearsal's test finds. By default, it enforces NetworkPolicies.
+	Network Network
 	// ImageFlags are given to rbd create for each volume, unless the volume has the same flag of its own.
 	ImageFlags []string
 	// Capacity is that of each new PV. The default is 1Gi, whatever the size of the image is.

@@ -2,6 +2,7 @@ package pvc
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,6 +26,43 @@ const RehearsalPrefix = "rook-clusterset-rehearsal-"
 
 // IsOfRehearsal returns whether the PersistentVolume with this name belongs to a rehearsal.
 func IsOfRehearsal(volumeName string) bool { return strings.HasPrefix(volumeName, RehearsalPrefix) }
+
+// unsharedDomains are the domains, with their subdomains, of labels and annotations that belong to one namespace.
+var unsharedDomains = []string{
+	"rook-clusterset.io",
+	// Deployment tools would take the new namespace for theirs, and prune it.
+	"fluxcd.io", "argoproj.io", "meta.helm.sh", "kapp.k14s.io", "objectset.rio.cattle.io", "applyset.kubernetes.io",
+	"config.k8s.io", "configmanagement.gke.io", "configsync.gke.io",
+	// Platforms keep the state of a namespace there.
+	"lifecycle.cattle.io", "olm.operatorgroup.uid", "hnc.x-k8s.io", "ovn.kubernetes.io", "security.openshift.io",
+}
+
+var unsharedKeys = append([]string{
+	corev1.LabelMetadataName, corev1.LastAppliedConfigAnnotation, "cattle.io/status", "openshift.io/requester",
+}, userIDAnnotations...)
+
+// RehearsalNamespace returns a namespace with those labels and annotations of the application's namespace that
+// admission can ask for, such as a team or a Pod Security level.
+func RehearsalNamespace(ofApplication *corev1.Namespace, name string) *corev1.Namespace {
+	shared := func(all map[string]string) map[string]string {
+		kept := maps.Clone(all)
+		maps.DeleteFunc(kept, func(key, _ string) bool {
+			domain, _, _ := strings.Cut(key, "/")
+			isBelow := func(parent string) bool { return strings.HasSuffix("."+domain, "."+parent) }
+			return slices.ContainsFunc(unsharedDomains, isBelow) || slices.Contains(unsharedKeys, key) ||
+				isOwnershipMark(ofApplication, key)
+		})
+		return kept
+	}
+	return &corev1.Namespace{
+		Name: name, Labels: shared(ofApplication.Labels), Annotations: shared(ofApplication.Annotations),
+	}
+}
+
+// AssignsUserIDs returns whether the platform chooses the users of a namespace's pods, as OpenShift does.
+func AssignsUserIDs(namespace *corev1.Namespace) bool {
+	return slices.ContainsFunc(userIDAnnotations, func(key string) bool { return namespace.Annotations[key] != "" })
+}
 
 // RehearsalClaim returns a copy of the source's PVC for another namespace, which binds to the named PersistentVolume.
 func RehearsalClaim(source *Volume, namespace, volumeName string) *corev1.PersistentVolumeClaim {

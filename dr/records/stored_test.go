@@ -35,6 +35,7 @@ var places = map[string]string{
 	"peering.reachRequest": "",
 	"peering.reachResult":  "",
 	"rbd.Statistics":       "",
+	"rehearse.connections": "",
 }
 
 // opaqueExamples are for the types that exampleOf can't take apart.

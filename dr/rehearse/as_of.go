@@ -23,14 +23,16 @@ import (
 //
 // These are the steps, and what an interruption after each one leaves behind:
 //
-//	check the namespace    Nothing. It comes before the lock, because it can ask a question.
+//	choose the points      Nothing. This is a first look, so that a wrong time doesn't leave a namespace behind.
+//	check the namespace
+//	create the namespace   A missing namespace, and then its NetworkPolicy. The next run adds a missing policy.
+//	check the isolation    A pod that ends by itself. The test comes before the lock, because it can ask a question.
 //	lock                   A brief lock in the second cluster, which expires. It keeps the points from being deleted,
 //	                       and another run from replacing a clone, until the command ends.
 //	read                   Nothing.
 //	choose the points
 //	check
 //	warn
-//	create the namespace   A missing namespace, and then its NetworkPolicy. The next run adds a missing policy.
 //	clone                  The record, and perhaps a clone that is too small. The next run replaces that clone.
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
@@ -42,6 +44,7 @@ func StartAsOf(
 	defer journal.Begin(ctx, &o, records.RehearsalKind, from, to.Name)()
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		s := newSite(r, to, into)
+		defer s.stopTest()
 		if !s.begin(findInOneCluster(ctx, r, from, to)) {
 			return nil
 		}
@@ -49,12 +52,19 @@ func StartAsOf(
 		read := run.Step[*rehearsedVolume]{Name: "read", All: s.readTarget}
 		lock := run.LockAvailable(r, volume.Destinations[*rehearsedVolume])
 		s.together(ctx, read)
+		choosing := func(n *rehearser) []run.Step[*rehearsedVolume] {
+			return (&pointRehearser{n, wish}).choosingSteps()
+		}
+		s.apart(ctx, choosing)
 		s.apart(ctx, (*rehearser).namespaceSteps)
-		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.settleDoubts})
+		s.prepareNamespaces(ctx)
+		s.apart(ctx, (*rehearser).isolationSteps)
+		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the isolation", All: s.settleDoubts})
 		s.together(ctx, run.Step[*rehearsedVolume]{Name: "lock", All: lock})
 		// With the lock, this sees the PVCs of a run that has just finished.
 		s.together(ctx, read)
-		s.finish(ctx, func(n *rehearser) []run.Step[*rehearsedVolume] { return (&pointRehearser{n, wish}).steps() })
+		s.finish(ctx, choosing,
+			func(n *rehearser) []run.Step[*rehearsedVolume] { return (&pointRehearser{n, wish}).cloningSteps() })
 		return nil
 	})
 }
@@ -119,27 +129,32 @@ type pointRehearser struct {
 }
 
 func (r rehearser) namespaceSteps() []run.Step[*rehearsedVolume] {
-	return []run.Step[*rehearsedVolume]{
-		{Name: "check the namespace", All: r.checkTarget},
-		{Name: "check the namespace", All: r.checkNamespace},
-	}
+	return []run.Step[*rehearsedVolume]{{Name: "check the namespace", All: r.checkNamespace}}
 }
 
-func (r *pointRehearser) steps() []run.Step[*rehearsedVolume] {
+func (r rehearser) isolationSteps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{{Name: "check the isolation", All: r.checkIsolation, NeedsWrites: true}}
+}
+
+func (r *pointRehearser) choosingSteps() []run.Step[*rehearsedVolume] {
 	return []run.Step[*rehearsedVolume]{
 		{Name: "read", All: r.checkTarget},
 		{Name: "choose the points", All: r.choosePoints},
 		{Name: "check", Each: r.checkObjects},
+	}
+}
+
+func (r *pointRehearser) cloningSteps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
 		{Name: "warn", All: r.warnOfPoints},
-		{Name: "create the namespace", All: r.createNamespace},
-		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
 		{Name: "clone", Each: r.clonePoint, When: (*rehearsedVolume).needsClone},
+		{Name: "check the isolation", All: r.checkStillIsolated, NeedsWrites: true},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
 }
 
 // choosePoints gives each PVC one point, and skips the other volumes that have had the PVC's name.
-// The volumes are locked, so a point can't expire before it is cloned.
+// The volumes are locked during the second call, so a point can't expire before it is cloned.
 func (r *pointRehearser) choosePoints(ctx context.Context, volumes []*rehearsedVolume) error {
 	err := volume.ForEach(volumes, func(v *rehearsedVolume) error { return observe.ReadImage(ctx, v.To) })
 	if err == nil {

@@ -150,7 +150,7 @@ func TestRehearsalOfAPointWaitsForAnotherBriefLock(t *testing.T) {
 		slow.AfterWrite = func() { time.Sleep(3 * time.Second) }
 		var running sync.WaitGroup
 		running.Go(func() { slow.Must(drtest.RehearseAsOf(good.Time)) })
-		time.Sleep(4 * time.Second)
+		w.Await("it has the lock", func() bool { return len(drtest.LocksOf(w.West)) > 0 })
 		err := drtest.RehearseAsOf(bad.Time)(w.Command())
 		running.Wait()
 		require.ErrorContains(t, err, "already has a rehearsal of it")

@@ -48,6 +48,7 @@ func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report 
 		}
 		run.Steps(ctx, r, volumes, c.steps())
 		if r.Report().Err() == nil {
+			c.removeProbes(ctx, cluster)
 			c.conclude(ctx, inventory, volumes)
 		}
 		return nil
@@ -55,6 +56,17 @@ func End(ctx context.Context, o run.Options, cluster volume.Cluster) run.Report 
 }
 
 type cleanup struct{ *run.Runner }
+
+// removeProbes deletes the pods that killed commands have left behind.
+func (c cleanup) removeProbes(ctx context.Context, cluster volume.Cluster) {
+	for _, pod := range listProbes(ctx, cluster.Client, c.Namespace) {
+		if c.DryRun {
+			c.Inform("The command would delete pod %s/%s, which has tested the isolation.", pod.Namespace, pod.Name)
+		} else {
+			removeProbe(ctx, c.Runner, cluster.Client, &pod)
+		}
+	}
+}
 
 func (c cleanup) conclude(ctx context.Context, cluster *volume.Inventory, volumes []*rehearsedVolume) {
 	c.FlushProgress()

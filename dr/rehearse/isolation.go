@@ -43,6 +43,16 @@ func isolationOf(policies []networkingv1.NetworkPolicy) isolation {
 	return found
 }
 
+// firstAllowing returns the name of the first policy that allows any egress, or "".
+func firstAllowing(policies []networkingv1.NetworkPolicy) string {
+	for _, policy := range policies {
+		if len(policy.Spec.Egress) > 0 {
+			return policy.Name
+		}
+	}
+	return ""
+}
+
 func opensWayOut(rule networkingv1.NetworkPolicyEgressRule) bool {
 	// An empty list of ports or of destinations matches all of them.
 	isOnlyDNS := len(rule.Ports) > 0 && !slices.ContainsFunc(rule.Ports, allowsMoreThanDNS)

@@ -9,13 +9,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
-	"github.com/rook-clusterset/rook-clusterset/dr/run"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -28,28 +29,50 @@ const (
 	policyName      = "no-egress"
 	// policyPage shows the policies of a rehearsal.
 	policyPage = advice.Docs + "use/failover.md#the-namespace-of-a-rehearsal"
+	testPage   = advice.Docs + "use/failover.md#the-test-of-the-isolation"
 )
 
-// namespacePlan says what the command has to create before the first PVC.
+// namespacePlan says what the command has to write before the first PVC.
 type namespacePlan struct {
-	needsNamespace, needsPolicy bool
+	// namespace is nil unless it has to be created.
+	namespace   *corev1.Namespace
+	needsPolicy bool
+	// outdated is our policy from a release in which it let other pods in, or nil.
+	outdated *networkingv1.NetworkPolicy
 }
 
-// newNamespace can't use ManagedLabel, because an admission policy keeps our prefix for the settings of a namespace.
-func newNamespace(name string) *corev1.Namespace {
-	return &corev1.Namespace{Name: name, Labels: map[string]string{v1alpha1.ManagedByLabel: v1alpha1.Manager}}
+// newNamespace takes what admission can ask for from the application's namespace. It can't use ManagedLabel, because an
+// admission policy keeps our prefix for the settings of a namespace.
+func newNamespace(name string, ofApplication *corev1.Namespace) *corev1.Namespace {
+	namespace := pvc.RehearsalNamespace(ofApplication, name)
+	metav1.SetMetaDataLabel(&namespace.ObjectMeta, v1alpha1.ManagedByLabel, v1alpha1.Manager)
+	return namespace
 }
 
 func isOwn(namespace *corev1.Namespace) bool {
 	return namespace.Labels[v1alpha1.ManagedByLabel] == v1alpha1.Manager
 }
 
-// newPolicy returns a policy that doesn't let the pods of the namespace open any connection.
+// newPolicy returns a policy that doesn't let the pods of the namespace open any connection, and keeps other pods out.
+// It admits the namespace's own pods, so a rule for their egress is enough to let them talk to each other.
 func newPolicy(namespace string) *networkingv1.NetworkPolicy {
+	ownPods := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}
 	return &networkingv1.NetworkPolicy{
 		Namespace: namespace, Name: policyName, Labels: v1alpha1.ManagedLabels(),
-		Spec: networkingv1.NetworkPolicySpec{PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress}},
+		Spec: networkingv1.NetworkPolicySpec{
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress},
+			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: ownPods}},
+		},
 	}
+}
+
+// ourPolicyAmong returns the policy that has the name of ours, or nil.
+func ourPolicyAmong(policies []networkingv1.NetworkPolicy) *networkingv1.NetworkPolicy {
+	i := slices.IndexFunc(policies, func(p networkingv1.NetworkPolicy) bool { return p.Name == policyName })
+	if i < 0 {
+		return nil
+	}
+	return &policies[i]
 }
 
 // NamespaceFor returns the namespace in which a namespace is rehearsed, unless the user chooses one. A name that has to
@@ -64,6 +87,7 @@ func NamespaceFor(source string) string {
 }
 
 // checkIsOurs refuses a namespace that the user hasn't chosen, unless it is new or was created for this rehearsal.
+// An admin who has to create it shows that by giving it our policy.
 func (r rehearser) checkIsOurs(ctx context.Context, pool *volume.Side) error {
 	namespace, err := r.target.Namespace(ctx, r.into)
 	if err != nil {
@@ -72,8 +96,15 @@ func (r rehearser) checkIsOurs(ctx context.Context, pool *volume.Side) error {
 	remedy := fmt.Sprintf("Rehearse namespace %[1]s on its own with -n %[1]s, and choose a namespace with --into",
 		r.source)
 	if namespace.Name != "" && !isOwn(namespace) {
-		return obstacle.Refuse("%s already has a namespace %s, which volume rehearse hasn't created. %s", r.target.Name,
-			r.into, remedy)
+		policies, err := r.policiesOf(ctx, r.into)
+		if err != nil {
+			return fmt.Errorf("list the NetworkPolicies of namespace %s in %s: %w", r.into, r.target.Name, err)
+		}
+		if ourPolicyAmong(policies) == nil {
+			return obstacle.Refuse("%s already has a namespace %s, which volume rehearse hasn't created. %s. If that "+
+				"namespace is only meant for this rehearsal, you can give it the NetworkPolicy %s from %s instead",
+				r.target.Name, r.into, remedy, policyName, policyPage)
+		}
 	}
 	stored, err := rehearsalRecords(ctx, pool)
 	for key, record := range stored {
@@ -85,26 +116,10 @@ func (r rehearser) checkIsOurs(ctx context.Context, pool *volume.Side) error {
 	return err
 }
 
-// settleDoubts refuses the volumes whose namespace won't be isolated, unless the user accepts that. It can ask a
-// question, so the command must not hold a lock for which a failover would wait.
-func (s *site) settleDoubts(_ context.Context, volumes []*rehearsedVolume) error {
-	action := "rehearse with these volumes"
-	if !s.isWhole() {
-		action += " in namespace " + s.namespaces[0].into
-	}
-	run.SettleDoubts(s.Runner, volumes, action)
-	return nil
-}
-
 // checkNamespace fills in the plan, and gives all volumes a doubt if the namespace won't be isolated.
 func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolume) error {
 	if r.isNamespaceMissing(ctx) {
-		*r.plan = namespacePlan{needsNamespace: true, needsPolicy: true}
-		if err := r.target.Client.Create(ctx, newNamespace(r.into), client.DryRunAll); err != nil {
-			return obstacle.Refuse("namespace %s doesn't exist in %s, and can't be created: %w. Have it created "+
-				"with the NetworkPolicy from %s", r.into, r.target.Name, err, policyPage)
-		}
-		return nil
+		return r.planNamespace(ctx)
 	}
 	// If the user may not list namespaces, this one counts as the user's own.
 	namespace, _ := r.target.Namespace(ctx, r.into)
@@ -112,20 +127,40 @@ func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolum
 		return obstacle.Refuse("namespace %s in %s is being deleted. Run this command again when it is gone, or "+
 			"choose another namespace with --into", r.into, r.target.Name)
 	}
-	list := &networkingv1.NetworkPolicyList{}
-	err := r.target.Client.List(ctx, list, client.InNamespace(r.into))
-	policies := list.Items
-	hasPolicy := slices.ContainsFunc(policies, func(p networkingv1.NetworkPolicy) bool { return p.Name == policyName })
-	if isOwn(namespace) && !hasPolicy {
+	policies, err := r.policiesOf(ctx, r.into)
+	switch ours := ourPolicyAmong(policies); {
+	case !isOwn(namespace):
+	case ours == nil:
 		r.plan.needsPolicy = true
 		policies = append(policies, *newPolicy(r.into))
+	case v1alpha1.IsManaged(ours.Labels) && !slices.Contains(ours.Spec.PolicyTypes, networkingv1.PolicyTypeIngress):
+		r.plan.outdated = ours
 	}
-	if found := isolationOf(policies); err != nil || !found.isIsolated() {
-		doubt := r.describeDoubt(found, err)
-		for _, v := range volumes {
-			v.AddDoubt(doubt)
-		}
+	r.raise(r.doubtAbout(policies, err), volumes)
+	return nil
+}
+
+// planNamespace finds a namespace that the API server admits. Admission can require a label of the application's
+// namespace, but it can also reserve one for admins, so the second attempt is without them.
+func (r rehearser) planNamespace(ctx context.Context) error {
+	try := func(ofApplication *corev1.Namespace) error {
+		*r.plan = namespacePlan{namespace: newNamespace(r.into, ofApplication), needsPolicy: true}
+		return r.target.Client.Create(ctx, r.plan.namespace.DeepCopy(), client.DryRunAll)
 	}
+	ofApplication, err := r.target.Namespace(ctx, r.source)
+	if err != nil {
+		return err
+	}
+	if err = try(ofApplication); err == nil {
+		return nil
+	}
+	if try(&corev1.Namespace{}) != nil {
+		return obstacle.Refuse("namespace %s doesn't exist in %s, and can't be created: %w. Have it created with "+
+			"what that message asks for, and with the NetworkPolicy %s from %s", r.into, r.target.Name, err,
+			policyName, policyPage)
+	}
+	r.Warn("namespace %s doesn't get the labels and annotations of namespace %s, because %s wouldn't admit them: %v",
+		r.into, r.source, r.target.Name, err)
 	return nil
 }
 
@@ -133,27 +168,6 @@ func (r rehearser) checkNamespace(ctx context.Context, volumes []*rehearsedVolum
 func (r rehearser) isNamespaceMissing(ctx context.Context) bool {
 	namespace, err := r.target.Namespace(ctx, r.into)
 	return err == nil && namespace.Name == ""
-}
-
-// describeDoubt explains why the namespace doesn't count as isolated. listErr is the error of listing its policies.
-func (r rehearser) describeDoubt(found isolation, listErr error) volume.Doubt {
-	const useNew = "Let the command create an isolated namespace by giving --into a new name, or "
-	doubt := volume.Doubt{Kind: volume.NotIsolatedDoubt}
-	switch {
-	case listErr != nil:
-		doubt.Text = fmt.Sprintf("the application might send real mail or write to real backups from namespace %s "+
-			"in %s, whose NetworkPolicies can't be listed: %v", r.into, r.target.Name, listErr)
-		doubt.Remedy = useNew + "check for yourself that this one has the policy from " + policyPage
-	case found.openedBy != "":
-		doubt.Text = fmt.Sprintf("NetworkPolicy %s lets pods of namespace %s in %s connect to the outside, so the "+
-			"application could send real mail or write to real backups", found.openedBy, r.into, r.target.Name)
-		doubt.Remedy = useNew + "replace that policy with the one from " + policyPage
-	default:
-		doubt.Text = fmt.Sprintf("no NetworkPolicy restricts the egress of all pods of namespace %s in %s, so the "+
-			"application could send real mail or write to real backups", r.into, r.target.Name)
-		doubt.Remedy = useNew + "add the policy from " + policyPage
-	}
-	return doubt
 }
 
 // createNamespace carries out the plan. The label of the namespace tells the next run to add the policy, if this one
@@ -166,9 +180,9 @@ func (r rehearser) createNamespace(ctx context.Context, volumes []*rehearsedVolu
 		// The same write of all namespaces shares a line.
 		namespace, policy = "the namespace of the rehearsal", "its NetworkPolicy"
 	}
-	if r.plan.needsNamespace {
+	if r.plan.namespace != nil {
 		err := r.Change(ctx, s, "create "+namespace, func() error {
-			return cluster.Client.Create(ctx, newNamespace(r.into), owner)
+			return cluster.Client.Create(ctx, r.plan.namespace, owner)
 		})
 		if apierrors.IsAlreadyExists(err) {
 			return obstacle.Refuse("somebody else has created namespace %s in %s in the meantime. Run this command "+
@@ -178,29 +192,24 @@ func (r rehearser) createNamespace(ctx context.Context, volumes []*rehearsedVolu
 			return err
 		}
 	}
+	if old := r.plan.outdated; old != nil {
+		updated, wanted := old.DeepCopy(), newPolicy(r.into).Spec
+		updated.Spec.PolicyTypes, updated.Spec.Ingress = wanted.PolicyTypes, wanted.Ingress
+		return r.Change(ctx, s, "keep other pods out with "+policy, func() error {
+			return cluster.Client.Patch(ctx, updated, client.MergeFrom(old), owner)
+		})
+	}
 	if !r.plan.needsPolicy {
 		return nil
 	}
-	err := r.Change(ctx, s, "create "+policy, func() error {
+	return r.Change(ctx, s, "create "+policy, func() error {
 		return client.IgnoreAlreadyExists(cluster.Client.Create(ctx, newPolicy(r.into), owner))
 	})
-	if err != nil {
-		return err
-	}
-	if r.plan.needsNamespace && !r.DryRun {
-		where := "namespace " + r.into
-		if r.isWhole() {
-			where = "the new namespaces"
-		}
-		r.Inform("If the network plugin of %s enforces NetworkPolicies, the pods of %s can't open any connection, "+
-			"not even to each other or to DNS. To allow those, see %s", cluster.Name, where, policyPage)
-	}
-	return nil
 }
 
 // checkInNewNamespace makes up for the check that planObjects has to leave out if the namespace is missing.
 func (r rehearser) checkInNewNamespace(ctx context.Context, v *rehearsedVolume) error {
-	if !r.plan.needsNamespace {
+	if r.plan.namespace == nil {
 		return nil
 	}
 	return v.throwaway.CheckClaimable(ctx)

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -21,6 +22,8 @@ const (
 	createNamespace = "west: create Namespace"
 	createPolicy    = "west: create NetworkPolicy"
 	deleteAdvice    = "kubectl --context=west delete namespace trial"
+	isolatingSpec   = `{"podSelector": {}, "policyTypes": ["Ingress", "Egress"],
+		"ingress": [{"from": [{"podSelector": {}}]}]}`
 )
 
 func trial() *corev1.Namespace { return &corev1.Namespace{Name: "trial"} }
@@ -109,8 +112,7 @@ func TestRehearsalCreatesAnIsolatedNamespaceThatOutlastsIt(t *testing.T) {
 		first.Must(rehearse)
 		require.Equal(t, []string{createNamespace, createPolicy}, first.Written[:2])
 		require.Equal(t, ownLabels, drtest.Get(w.West, trial()).Labels)
-		require.JSONEq(t, `{"podSelector": {}, "policyTypes": ["Egress"]}`,
-			drtest.Encode(drtest.Get(w.West, noEgress()).Spec))
+		require.JSONEq(t, isolatingSpec, drtest.Encode(drtest.Get(w.West, noEgress()).Spec))
 
 		declined := w.Command().Declining()
 		require.Error(t, drtest.EndRehearsal(declined))
@@ -262,3 +264,81 @@ func TestRehearsalDoesNotChangeAnIsolatedNamespaceOfTheUser(t *testing.T) {
 
 // ownLabels don't have our prefix, which the policy rook-clusterset-namespace-settings would refuse.
 var ownLabels = map[string]string{"app.kubernetes.io/managed-by": "rook-clusterset"}
+
+func TestOurPolicyOfAnEarlierReleaseKeepsOtherPodsOutToo(t *testing.T) {
+	withBothCommands(t, func(t *testing.T, w *drtest.World, rehearse drtest.Action) {
+		old := noEgress()
+		old.Labels = v1alpha1.ManagedLabels()
+		old.Spec.PolicyTypes = []networkingv1.PolicyType{networkingv1.PolicyTypeEgress}
+		w.West.Add(&corev1.Namespace{Name: "trial", Labels: ownLabels}, old)
+		w.Command().Must(rehearse)
+		require.JSONEq(t, isolatingSpec, drtest.Encode(drtest.Get(w.West, noEgress()).Spec))
+	})
+}
+
+// describeShop sets the labels and annotations of the application's namespace in west.
+func describeShop(w *drtest.World, inLabels, inAnnotations map[string]string) {
+	shop := &corev1.Namespace{Name: "shop"}
+	if !w.West.Has(shop) {
+		w.West.Add(shop)
+	}
+	shop.Labels = labels.Merge(shop.Labels, inLabels)
+	shop.Annotations = labels.Merge(shop.Annotations, inAnnotations)
+	require.NoError(w.T, w.West.Admin.Update(w.T.Context(), shop))
+}
+
+// requireTeam lets west only admit namespaces with the label team, or only those without it.
+func requireTeam(w *drtest.World, isRequired bool) {
+	admit(w, func(o client.Object) error {
+		if _, isNamespace := o.(*corev1.Namespace); isNamespace && (o.GetLabels()["team"] != "") != isRequired {
+			return errors.New("mind the label team")
+		}
+		return nil
+	})
+}
+
+func TestNewNamespaceGetsWhatAdmissionNeeds(t *testing.T) {
+	withBothCommands(t, func(t *testing.T, w *drtest.World, rehearse drtest.Action) {
+		wantLabels := map[string]string{"team": "sales", "pod-security.kubernetes.io/enforce": "baseline"}
+		wantAnnotations := map[string]string{"example.com/cost-center": "7", "field.cattle.io/projectId": "c:p"}
+		describeShop(w, wantLabels, wantAnnotations)
+		inLabels, inAnnotations := drtest.ToolMarks("west")
+		describeShop(w, inLabels, inAnnotations)
+		describeShop(w, map[string]string{
+			v1alpha1.ProtectLabel: "true", corev1.LabelMetadataName: "shop", v1alpha1.ManagedByLabel: "Helm",
+			"shop.tree.hnc.x-k8s.io/depth": "0",
+		}, map[string]string{
+			v1alpha1.SnapshotIntervalAnnotation: "1m", corev1.LastAppliedConfigAnnotation: "{}",
+			"openshift.io/sa.scc.uid-range": "1000/10", "meta.helm.sh/release-name": "shop",
+			"kustomize.toolkit.fluxcd.io/prune": "disabled", "argocd.argoproj.io/sync-wave": "1",
+		})
+		requireTeam(w, true)
+		w.Command().Must(rehearse)
+		created := drtest.Get(w.West, trial())
+		require.EqualValues(t, labels.Merge(wantLabels, ownLabels), created.Labels)
+		require.Equal(t, wantAnnotations, created.Annotations)
+	})
+}
+
+func TestNewNamespaceGoesWithoutLabelsThatAreReserved(t *testing.T) {
+	withBothCommands(t, func(t *testing.T, w *drtest.World, rehearse drtest.Action) {
+		describeShop(w, map[string]string{"team": "sales"}, nil)
+		requireTeam(w, false)
+		require.Contains(t, w.Command().Must(rehearse), "wouldn't admit them: mind the label team")
+		require.Equal(t, ownLabels, drtest.Get(w.West, trial()).Labels)
+	})
+}
+
+func TestWholeSiteAcceptsANamespaceThatWasPreparedAsAsked(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		data := withSite(w, "shop/a")
+		requireTeam(w, true)
+		require.ErrorContains(t, drtest.RehearseAll(w.Command()), "mind the label team. Have it created with what "+
+			"that message asks for, and with the NetworkPolicy no-egress")
+		w.West.Add(&corev1.Namespace{Name: "shop-rehearsal", Labels: map[string]string{"team": "sales"}})
+		w.West.Apply(`{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy,
+  metadata: {namespace: shop-rehearsal, name: no-egress}, spec: ` + isolatingSpec + `}`)
+		w.Command().Must(drtest.RehearseAll)
+		requireCloned(w, data, "shop/a")
+	})
+}

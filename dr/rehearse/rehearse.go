@@ -38,9 +38,11 @@ import (
 //	check                  Nothing. It leaves out the volumes that an earlier run has already cloned.
 //	check the namespace    Nothing.
 //	create the namespace   A missing namespace, and then its NetworkPolicy. The next run adds a missing policy.
+//	start the test         A pod that ends by itself. It runs beside the snapshots, and end-rehearsal deletes it.
 //	take a snapshot        One more mirror snapshot. Each of these steps has a lock of its own.
 //	wait for the snapshot
 //	take a snapshot
+//	check the isolation    Nothing. It waits for the test, and is repeated just before the objects are written.
 //	clone                  The record, and perhaps a clone that hasn't been checked. The next run replaces that clone.
 //	write the objects      The clone's restrictions, the CSI driver's record, the PV and the PVC, in that order.
 
@@ -52,6 +54,7 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 	defer journal.Begin(ctx, &o, records.RehearsalKind, from.Name, to.Name)()
 	return o.Run(ctx, func(ctx context.Context, r *run.Runner) error {
 		s := newSite(r, to, into)
+		defer s.stopTest()
 		selected, err := run.FindPairs(ctx, r, from, to, "", volume.IsProtected)
 		if !s.begin(selected, err) {
 			return nil
@@ -61,8 +64,8 @@ func Start(ctx context.Context, o run.Options, from, to volume.Cluster, into str
 		s.together(ctx, run.Step[*rehearsedVolume]{Name: "choose the volumes", All: s.choose})
 		s.apart(ctx, (*rehearser).checkingSteps)
 		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.warnOfMissingSets})
-		s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.settleDoubts})
-		s.finish(ctx, (*rehearser).cloningSteps)
+		s.prepareNamespaces(ctx)
+		s.finish(ctx, (*rehearser).snapshotSteps, (*rehearser).cloningSteps)
 		return nil
 	})
 }
@@ -76,7 +79,7 @@ type rehearser struct {
 	volumes      []*rehearsedVolume
 	// plan is filled in by checkNamespace.
 	plan *namespacePlan
-	// isStopped is true if the namespace hasn't passed one of its steps.
+	// isStopped is true if the namespace hasn't passed one of its steps, or has none left.
 	isStopped bool
 }
 
@@ -98,11 +101,15 @@ type rehearsedVolume struct {
 	set       time.Time
 	// point is the recovery point to clone. It is zero in a rehearsal with the newest data.
 	point records.Point
+	// hasOpenDoubt is true from the time that a doubt is raised until the user has been asked about it.
+	hasOpenDoubt bool
 	// isReady is true once the throwaway PVC exists.
 	isReady bool
 }
 
 func (v *rehearsedVolume) needsClone() bool { return !v.throwaway.HasPV() }
+
+func (v *rehearsedVolume) isInDoubt() bool { return v.hasOpenDoubt }
 
 func (r rehearser) readingSteps() []run.Step[*rehearsedVolume] {
 	return []run.Step[*rehearsedVolume]{
@@ -122,18 +129,31 @@ func (r rehearser) checkingSteps() []run.Step[*rehearsedVolume] {
 	}
 }
 
-func (r rehearser) cloningSteps() []run.Step[*rehearsedVolume] {
+func (r rehearser) creatingSteps() []run.Step[*rehearsedVolume] {
+	return []run.Step[*rehearsedVolume]{
+		{Name: "create the namespace", All: r.createNamespace},
+		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
+	}
+}
+
+func (r rehearser) snapshotSteps() []run.Step[*rehearsedVolume] {
 	needsClone := (*rehearsedVolume).needsClone
 	return []run.Step[*rehearsedVolume]{
 		{Name: "wait for the mirror", Each: r.noteWatchers, When: needsClone},
 		{Name: "wait for the nodes", Each: r.checkNodes, When: needsClone},
-		{Name: "create the namespace", All: r.createNamespace},
-		{Name: "check the PVC", Each: r.checkInNewNamespace, NeedsWrites: true},
 		{Name: "take a snapshot", All: r.snapshotWithLock, When: needsClone},
 		{Name: "wait for the snapshot", Each: r.checkFirst, When: needsClone, NeedsWrites: true},
 		{Name: "take a snapshot", All: r.snapshotWithLock, When: needsClone},
+		{Name: "check the isolation", All: r.checkIsolation, NeedsWrites: true},
+	}
+}
+
+func (r rehearser) cloningSteps() []run.Step[*rehearsedVolume] {
+	needsClone := (*rehearsedVolume).needsClone
+	return []run.Step[*rehearsedVolume]{
 		{Name: "clone", Each: r.clone, When: needsClone},
 		{Name: "check the set", All: r.warnUnlessOneSet, When: needsClone, NeedsWrites: true},
+		{Name: "check the isolation", All: r.checkStillIsolated, NeedsWrites: true},
 		{Name: "write the objects", Each: r.writeObjects, IsIndependent: true},
 	}
 }
@@ -218,7 +238,8 @@ func (r rehearser) check(ctx context.Context, v *rehearsedVolume) error {
 // already exists with other data than the user asks for.
 func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *pvc.Volume) error {
 	key := types.NamespacedName{Namespace: r.into, Name: v.Key.Name}
-	stored, err := rehearsalRecords(ctx, v.To)
+	s := throwawaySide(r.target, v.To.Location, key)
+	stored, err := rehearsalRecords(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -226,7 +247,6 @@ func (r rehearser) planObjects(ctx context.Context, v *rehearsedVolume, source *
 	if v.record, isKnown = stored[key]; !isKnown {
 		v.record = records.Rehearsal{Source: r.source, Began: time.Now().UTC().Truncate(time.Second)}
 	}
-	s := throwawaySide(r.target, v.To.Location, key)
 	s.Owner = v.Volume
 	v.throwaway = s
 	isNameTaken := r.target.Claims[key] != nil && !s.HasClaim()

@@ -36,6 +36,8 @@ type site struct {
 	slots *semaphore.Weighted
 	// snapshots is the queue of snapshotWithLock.
 	snapshots chan *snapshotRequest
+	// test is nil until it has been started, and in a dry run.
+	test *enforcementTest
 }
 
 type stepsOf = func(*rehearser) []run.Step[*rehearsedVolume]
@@ -120,14 +122,33 @@ func (s *site) apart(ctx context.Context, steps stepsOf) {
 	s.namespaces = volume.Filter(s.namespaces, func(n *rehearser) bool { return !n.isStopped })
 }
 
-// finish is like apart for the last steps, and then tells the user the result.
-func (s *site) finish(ctx context.Context, steps stepsOf) {
+// prepareNamespaces asks about the namespaces that aren't isolated, creates the missing ones, and starts the test.
+func (s *site) prepareNamespaces(ctx context.Context) {
+	s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the namespace", All: s.settleDoubts})
+	s.apart(ctx, (*rehearser).creatingSteps)
+	s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the isolation", All: s.startTest})
+}
+
+// finish is like apart for the last steps, and then tells the user the result. A namespace in which the first steps
+// raise a doubt waits until the others are done, because the command can only ask while nothing else runs.
+func (s *site) finish(ctx context.Context, first, last stepsOf) {
 	s.snapshots = make(chan *snapshotRequest, len(s.namespaces))
 	var serving sync.WaitGroup
 	serving.Go(func() { s.serveSnapshots(ctx) })
-	s.sideBySide(func(n *rehearser, course run.Course[*rehearsedVolume]) { course.Finish(ctx, s.limited(steps(n))) })
+	isInDoubt := func(n *rehearser) bool { return slices.ContainsFunc(n.volumes, (*rehearsedVolume).isInDoubt) }
+	takeLast := func(n *rehearser, course run.Course[*rehearsedVolume]) { course.Finish(ctx, s.limited(last(n))) }
+	s.sideBySide(func(n *rehearser, course run.Course[*rehearsedVolume]) {
+		n.isStopped = !course.Continue(ctx, s.limited(first(n)))
+		if !n.isStopped && !isInDoubt(n) {
+			takeLast(n, course)
+			n.isStopped = true
+		}
+	})
 	close(s.snapshots)
 	serving.Wait()
+	s.namespaces = volume.Filter(s.namespaces, func(n *rehearser) bool { return !n.isStopped })
+	s.together(ctx, run.Step[*rehearsedVolume]{Name: "check the isolation", All: s.settleDoubts})
+	s.sideBySide(takeLast)
 	s.conclude()
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
 )
 
 // Cluster is one of the two Kubernetes clusters.
@@ -20,6 +21,8 @@ type Cluster struct {
 	Client client.Client
 	// RBD returns the connection to the Ceph cluster in one of Rook's namespaces. It is called for each request.
 	RBD func(namespace string) rbd.Caller
+	// Exec runs a command in a toolbox. The volume agent doesn't have it.
+	Exec toolbox.Exec
 	// Err says why there is no client, for example because the kubeconfig lacks the context. Such a cluster counts as
 	// down.
 	Err error

@@ -21,36 +21,34 @@ import (
 
 // plainClients returns a client for a context, and the way to the Ceph cluster in each of its namespaces. It sends no
 // request, and needs nothing of rook-clusterset in the cluster. timeout limits each request to the API server.
-func plainClients(
-	contexts cluster.TwoContexts, name string, timeout time.Duration,
-) (client.Client, func(string) rbd.Caller, error) {
+func plainClients(contexts cluster.TwoContexts, name string, timeout time.Duration) (volume.Cluster, error) {
 	config, err := contexts.Select(name, "").Config.ClientConfig()
 	if err != nil {
-		return nil, nil, contextError(contexts, name, err)
+		return volume.Cluster{}, contextError(contexts, name, err)
 	}
 	config.QPS = -1
 	clients, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
+		return volume.Cluster{}, fmt.Errorf("create the client for %s: %w", name, err)
 	}
 	// The discovery of kinds ignores the context of a request.
 	limited := rest.CopyConfig(config)
 	limited.Timeout = timeout
 	objects, err := client.New(limited, client.Options{Scheme: kube.Scheme()})
 	if err != nil {
-		return nil, nil, fmt.Errorf("create the client for %s: %w", name, err)
+		return volume.Cluster{}, fmt.Errorf("create the client for %s: %w", name, err)
 	}
 	stream := toolbox.NewStream(config, clients.CoreV1())
 	callers := map[string]rbd.Caller{}
 	var mu sync.Mutex
-	return objects, func(namespace string) rbd.Caller {
+	return volume.Cluster{Client: objects, Exec: stream.Exec, RBD: func(namespace string) rbd.Caller {
 		mu.Lock()
 		defer mu.Unlock()
 		if callers[namespace] == nil {
 			callers[namespace] = toolbox.NewRBD(stream, clients.CoreV1(), namespace)
 		}
 		return callers[namespace]
-	}, nil
+	}}, nil
 }
 
 // contextError says why a context can't be used. If it doesn't exist, the error names those that do.
@@ -65,8 +63,8 @@ func contextError(contexts cluster.TwoContexts, name string, err error) error {
 
 // open returns the cluster of a context, without sending a request. If the kubeconfig lacks the context, the cluster
 // has an error and counts as down.
-func (o *volumeOptions) open(name string) (c volume.Cluster) {
-	c.Name = name
-	c.Client, c.RBD, c.Err = plainClients(o.TwoContexts, name, o.requestTimeout)
+func (o *volumeOptions) open(name string) volume.Cluster {
+	c, err := plainClients(o.TwoContexts, name, o.requestTimeout)
+	c.Name, c.Err = name, err
 	return c
 }

@@ -19,9 +19,9 @@ func endRehearsalCommand() *cobra.Command {
 		Use:   "end-rehearsal CONTEXT (-n NAMESPACE | -A)",
 		Short: "Delete the PVCs and clones of a rehearsal",
 		Long: "End the rehearsal in a namespace, or all rehearsals with -A. After asking for confirmation, the " +
-			"command deletes the PVCs, PersistentVolumes and images that volume rehearse has created, and nothing " +
-			"else. Stop the applications first. A namespace stays, even if volume rehearse has created it, because " +
-			"it holds your application.\n" +
+			"command deletes the PVCs, PersistentVolumes, images and test pods that volume rehearse has created, " +
+			"and nothing else. Stop the applications first. A namespace stays, even if volume rehearse has created " +
+			"it, because it holds your application.\n" +
 			"The command also works after an interrupted rehearsal, and after the namespace has been deleted.",
 		Example: "  " + output.Program + " volume end-rehearsal west -n shop-rehearsal\n" +
 			"  " + output.Program + " volume end-rehearsal west -A",

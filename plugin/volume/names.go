@@ -77,9 +77,9 @@ func (o *volumeOptions) meansNamespace(contexts []string, prefix string) bool {
 	defer cancel()
 	answers := make(chan bool, len(contexts))
 	for _, name := range contexts {
-		c, _, err := plainClients(o.TwoContexts, name, namespaceTimeout)
+		c, err := plainClients(o.TwoContexts, name, namespaceTimeout)
 		go func() {
-			answers <- err == nil && c.Get(ctx, client.ObjectKey{Name: prefix}, &corev1.Namespace{}) == nil
+			answers <- err == nil && c.Client.Get(ctx, client.ObjectKey{Name: prefix}, &corev1.Namespace{}) == nil
 		}()
 	}
 	for range contexts {

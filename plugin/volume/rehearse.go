@@ -39,7 +39,8 @@ func rehearseCommand() *cobra.Command {
 			"another time, end the rehearsal or use another namespace.\n" +
 			"The application has real data in a rehearsal, so it could send real mail or write to real backups. If " +
 			"the namespace doesn't exist, the command therefore creates it with a NetworkPolicy that doesn't let its " +
-			"pods open connections. If an existing namespace isn't isolated, the command asks whether to go ahead, " +
+			"pods open connections, and keeps other pods out. A short-lived pod tests that TO enforces the policy. " +
+			"If the namespace isn't isolated, or the test can't tell, the command asks whether to go ahead, " +
 			"unless you add --accept=not-isolated. See " +
 			advice.Docs + "use/failover.md#rehearse-a-disaster\n" +
 			"The command needs Ceph 19 or later in TO. Run volume end-rehearsal when you have finished.",

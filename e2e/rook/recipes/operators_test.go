@@ -135,7 +135,8 @@ func (p *recipe) deployDatabase(ctx context.Context, st rig.T) {
 
 func (p *recipe) rehearseDatabase(ctx context.Context, st rig.T) {
 	t := p.Terminal(ctx, st)
-	t.RunPages("rehearse")
+	// The network plugin of the test's nodes ignores NetworkPolicies.
+	t.RunPages("rehearse", rig.Edit{Pattern: "volume rehearse ", Text: "volume rehearse --accept=not-isolated "})
 	t.RunPages("rehearsal-policy")
 	t.RunPages("cnpg-rehearsal-policy")
 	t.RunPages("cnpg-rehearse")

@@ -71,7 +71,7 @@ func exampleApp() app {
 func (a *byCommands) protectAndRehearse(s scene) {
 	a.create(s)
 	require.NotRegexp(s.T, anyWarning, s.RunPages("first-protect"))
-	s.RunPages("quick-start-rehearse")
+	s.RunPages("quick-start-rehearse", acceptsNoIsolation)
 	inEast, inWest := s.east.run("app", "cat /data/log"), s.rehearsal().run("app", "cat /data/log")
 	require.Len(s.T, strings.Split(inEast, "\n"), 1, "the rehearsal doesn't change the original")
 	require.Len(s.T, strings.Split(inWest, "\n"), 2)

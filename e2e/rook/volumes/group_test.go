@@ -37,7 +37,7 @@ func awaitNewSet(s scene) {
 
 func rehearseGroup(s scene) {
 	rehearsed := database{s.rehearsal()}
-	out := s.RunPages("rehearse")
+	out := s.RunPages("rehearse", acceptsNoIsolation)
 	s.T.Notef("%s", out)
 	s.RunPages("rehearsal-policy")
 	s.RunPages("rehearsal-app")

@@ -67,6 +67,9 @@ func (s scene) force(failover func() string) string {
 // rehearsal returns the namespace in west into which the pages rehearse.
 func (s scene) rehearsal() place { return place{s.Terminal, s.west.ceph, s.namespace + "-rehearsal"} }
 
+// acceptsNoIsolation is needed because the network plugin of the test's nodes ignores NetworkPolicies.
+var acceptsNoIsolation = rig.Edit{Pattern: "volume rehearse ", Text: "volume rehearse --accept=not-isolated "}
+
 // endsRehearsal answers the question of the command.
 var endsRehearsal = rig.Edit{Pattern: "end-rehearsal west", Text: "end-rehearsal west --yes"}
 

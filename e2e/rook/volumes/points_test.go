@@ -122,7 +122,7 @@ func (m *mistake) requireTable(d database) {
 
 func (m *mistake) rehearse(s scene) {
 	dropped := time.Now()
-	out := s.RunPages("points-rehearse", m.asOf())
+	out := s.RunPages("points-rehearse", m.asOf(), acceptsNoIsolation)
 	s.T.Notef("%s", out)
 	s.RunPages("rehearsal-app")
 	rehearsed := database{s.rehearsal()}

@@ -77,7 +77,9 @@ func (w *web) labelAndRestart(s scene) {
 }
 
 func (w *web) rehearse(s scene) {
-	s.T.Notef("%s", s.RunPages("quick-start-clones"))
+	out := s.RunPages("quick-start-clones", acceptsNoIsolation)
+	s.T.Notef("%s", out)
+	require.Contains(s.T, rig.OneLine(out), "west doesn't enforce NetworkPolicies")
 	rehearsal := s.rehearsal()
 	require.Equal(s.T, "networkpolicy.networking.k8s.io/no-egress\n", rehearsal.kubectl("get networkpolicies -o name"))
 	s.Run("sed '1,/---/d; s/, namespace: [^}]*//' web.yaml | " + rehearsal.script("apply -f -"))

@@ -8,11 +8,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -63,6 +65,8 @@ func Start(t testing.TB, start drtest.Starter) *Sites {
 		config.Clusters[s.Name] = &clientcmdapi.Cluster{Server: w.serve(s.StartAPIServer(), w.Toolboxes[i], s.Ceph)}
 		config.Contexts[s.Name] = &clientcmdapi.Context{Cluster: s.Name, Namespace: "shop"}
 		addToolboxPod(s)
+		addMonPod(s, w.Toolboxes[i])
+		go s.RunProbes(t.Context())
 		markRunning(s, "mirror")
 		addReadyNode(s)
 	}
@@ -87,6 +91,14 @@ func addToolboxPod(s *drtest.Site) {
 	}
 	s.Add(pod)
 	markRunning(s, pod.Name)
+}
+
+// addMonPod gives the test of a rehearsal the address of the real mon, to which its control connects.
+func addMonPod(s *drtest.Site, in *plainceph.Site) {
+	s.T.Helper()
+	address, _, err := net.SplitHostPort(strings.TrimPrefix(in.MonHost(), "v2:"))
+	require.NoError(s.T, err)
+	s.AddWithStatus(s.MonPod("a", address))
 }
 
 // markRunning gives a pod in Rook's namespace the status that a kubelet would report.
