@@ -146,7 +146,7 @@ func (s *Site) execFor(c *Command) toolbox.Exec {
 	}
 }
 
-// connect is the model of probe.py.
+// connect is the model of probe.sh.
 func connect(command []string, isReachable func(netip.Addr) bool) string {
 	result := map[string][]string{"tried": {}, "answered": {}}
 	for _, argument := range command {

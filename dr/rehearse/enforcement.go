@@ -39,7 +39,7 @@ type enforcementTest struct {
 	cancel context.CancelFunc
 }
 
-// connections is the output of probe.py.
+// connections is the output of probe.sh.
 type connections struct {
 	Tried    []string `json:"tried"`
 	Answered []string `json:"answered"`
@@ -179,7 +179,7 @@ func (s *site) findTargets(ctx context.Context, rookNamespace string) (corev1.Po
 	return corev1.Pod{}, nil, fmt.Errorf("namespace %s has %w", rookNamespace, toolbox.ErrMissing)
 }
 
-// targetsAmong returns arguments for probe.py. They have the addresses of pods, because a Service or a global IP can
+// targetsAmong returns arguments for probe.sh. They have the addresses of pods, because a Service or a global IP can
 // lead anywhere, also to the probe's own node.
 func targetsAmong(pods []corev1.Pod) []string {
 	var targets []string

@@ -28,7 +28,7 @@ import (
 // The probe is the pod that tries to connect out of a rehearsal's namespace. Like a lock, it changes no volume, so its
 // writes don't go through Runner.Change.
 
-//go:embed probe.py
+//go:embed probe.sh
 var probeScript string
 
 // ProbeName is the probe's label app.kubernetes.io/name, and the prefix of its name.
@@ -52,7 +52,7 @@ var hopeless = []string{
 }
 
 func probeCommand(patience time.Duration, targets []string) []string {
-	return append([]string{"python3", "-I", "-c", probeScript, strconv.Itoa(int(patience.Seconds()))}, targets...)
+	return append([]string{"bash", "-c", probeScript, "probe", strconv.Itoa(int(patience.Seconds()))}, targets...)
 }
 
 func probeLabels() map[string]string {
