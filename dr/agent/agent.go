@@ -231,7 +231,7 @@ func (a *Agent) newClusters() (local, peer *volume.Inventory) {
 	local = volume.NewInventory(volume.Cluster{
 		Name: localName, Client: a.Client, RBD: func(string) rbd.Caller { return a.Local },
 	})
-	local.CannotReadSecrets = true
+	local.CannotReadSecrets, local.CannotReadStatefulSets = true, true
 	peer = volume.NewInventory(volume.Cluster{Name: peerName, RBD: func(string) rbd.Caller { return a.Peer }})
 	peer.IsReadOnly = true
 	return local, peer

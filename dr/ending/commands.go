@@ -18,8 +18,9 @@ func Planned(from, to string) Hook {
 			return advice.Say("%s was already the primary cluster of %s. The cluster that takes over comes second, "+
 				"so if that should be %s, run: %s", to, s.Volumes, from, back)
 		}
-		return advice.Say("%s has taken over %s. %s To move back later, stop the applications and run: %s", to,
-			s.Volumes, s.ifReady(to, "You can start the applications there."), back)
+		return advice.Say("%s has taken over %s. %s %s: %s", to, s.Volumes,
+			s.ifReady(to, "You can start the applications there."),
+			s.caution.Before("To move back later, stop the applications and run"), back)
 	}
 }
 
@@ -32,9 +33,9 @@ func Forced(lost, survivor string) Hook {
 		}
 		next := s.ifReady(survivor,
 			"Start the applications there, check their data, and send your users to "+survivor+".")
-		return advice.Say("%s has taken over %s. %s Nothing is mirrored until you fail back. When %s has returned, "+
-			"stop the applications in %s and run: %s", survivor, s.Volumes, next, lost, lost,
-			s.command("failback", lost, survivor))
+		later := s.caution.Before("When " + lost + " has returned, stop the applications in " + lost + " and run")
+		return advice.Say("%s has taken over %s. %s Nothing is mirrored until you fail back. %s: %s", survivor,
+			s.Volumes, next, later, s.command("failback", lost, survivor))
 	}
 }
 

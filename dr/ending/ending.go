@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -23,6 +24,8 @@ type Success struct {
 
 	selection []string
 	unready   []string
+	// caution precedes the advice to stop the applications later.
+	caution pvc.Caution
 }
 
 // ifReady returns the sentences that let the user start the applications in a cluster. If a namespace isn't ready
@@ -66,7 +69,7 @@ func Of(o run.Options, report run.Report, hook Hook) advice.Text {
 	if succeeded > 0 && hook != nil {
 		parts = append(parts, hook(Success{
 			Volumes: volume.Count(succeeded), HasChanged: report.HasWritten, selection: o.Arguments(),
-			unready: report.Unready,
+			unready: report.Unready, caution: stopCaution(report),
 		}))
 	}
 	if hasFailed && report.HasWritten {
@@ -83,4 +86,12 @@ func count(report run.Report, outcome run.Outcome) (n int) {
 		}
 	}
 	return n
+}
+
+func stopCaution(report run.Report) pvc.Caution {
+	var claims []string
+	for _, result := range report.Results {
+		claims = append(claims, result.Claim)
+	}
+	return pvc.CautionForClaims(claims...)
 }

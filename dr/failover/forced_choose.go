@@ -200,7 +200,7 @@ func (f *forcedFailover) awaitUnused(ctx context.Context, promotions []*promotio
 			if err != nil {
 				return err
 			}
-			return t.inLost.CheckNoPod(users.Pods)
+			return t.inLost.CheckNoPod(ctx, users.Pods)
 		}
 	})
 	return errors.Join(inLost, run.AwaitUnused(ctx, f.Runner, volume.Destinations(promotions)))

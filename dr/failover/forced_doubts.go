@@ -150,6 +150,7 @@ func (f *forcedFailover) doubtIfInUse(ctx context.Context, t *promotion) {
 	default:
 		return
 	}
+	doubt.Remedy = pvc.CautionForClaims(t.Owner.Key.Name).Before(doubt.Remedy)
 	t.Owner.AddDoubt(doubt)
 }
 

@@ -76,7 +76,7 @@ func (h *handover) markReady(ctx context.Context, s *volume.Side) {
 	}
 	for _, pod := range pods {
 		if !slices.ContainsFunc(missing, func(v *volume.Volume) bool { return pvc.Mounts(pod, v.Key.Name) }) {
-			h.adviseOnWaitingPod(s, pod)
+			h.adviseOnWaitingPod(ctx, s, pod)
 		}
 	}
 }
@@ -131,11 +131,18 @@ func (h *handover) flush() {
 //
 // The kubelet keeps that back-off for the volume, and only forgets it when no pod on its node has wanted the volume for
 // a moment. If the pod is merely deleted, even a StatefulSet replaces it too quickly, and the new pod goes on waiting.
-func (h *handover) adviseOnWaitingPod(s *volume.Side, pod corev1.Pod) {
-	const delay = "pod %s has been waiting for it, and can take minutes to try again. To start it at once, "
-	if owner := pvc.ScalableOwner(pod); owner != "" {
-		h.Say(s, delay+"scale %s to 0, and back when the pod is gone", pod.Name, owner)
-		return
+func (h *handover) adviseOnWaitingPod(ctx context.Context, s *volume.Side, pod corev1.Pod) {
+	const delay = "pod %s has been waiting for it, and can take minutes to try again. "
+	owner := pvc.ScalableOwner(pod)
+	caution := s.Cluster.CautionForPods(ctx, pod)
+	switch {
+	case owner == "":
+		h.Say(s, delay+"To start it at once, delete it, and create it again when it is gone", pod.Name)
+	case len(caution) == 0:
+		h.Say(s, delay+"To start it at once, scale %s to 0, and back when the pod is gone", pod.Name, owner)
+	default:
+		// A digest would otherwise let the advice for a safe workload stand for this one.
+		h.WarnOf(s, delay+"%s", pod.Name,
+			caution.Before("To start the pod at once, scale "+owner+" to 0, and back when the pod is gone"))
 	}
-	h.Say(s, delay+"delete it, and create it again when it is gone", pod.Name)
 }

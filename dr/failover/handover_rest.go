@@ -11,6 +11,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
@@ -119,7 +120,8 @@ func (h *handover) adviseMove(namespace string, rest []*volume.Volume) (string, 
 		return "Before volume failover can move them, give them their copies",
 			advice.Volume(slices.Concat([]string{"protect", from, to, "-n", namespace}, claimsOf(withoutStandby))...)
 	}
-	return "To move them, stop the applications in " + from + " and run",
+	caution := pvc.CautionForClaims(claimsOf(rest)...)
+	return caution.Before("To move them, stop the applications in " + from + " and run"),
 		advice.Volume("failover", from, to, "-n", namespace, "--all")
 }
 

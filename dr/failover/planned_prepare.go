@@ -114,6 +114,9 @@ func (f *plannedFailover) checkRepaired(_ context.Context, m *move) error {
 func (f *plannedFailover) awaitStop(ctx context.Context, moves []*move) error {
 	f.FlushProgress()
 	cluster := moves[0].From.Cluster
+	for _, sentence := range run.StopCaution(ctx, volume.Sources(moves)) {
+		f.Announce("%s", sentence)
+	}
 	f.Announce("You can stop the application in %s now. The failover continues when no pod uses these volumes.",
 		cluster.Name)
 	// However long the user takes, the time until we notice the stop is downtime.

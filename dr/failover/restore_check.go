@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
@@ -263,8 +264,9 @@ func (f *restorer) showUndo(tasks []*restoreTask) {
 	}
 	for _, at := range slices.SortedFunc(maps.Keys(byTime), time.Time.Compare) {
 		if len(byTime[at]) == len(tasks) {
-			f.Advise(fmt.Sprintf("The discarded data is a recovery point in %s. To get it back, stop the application "+
-				"and run", f.standby), f.recommend("restore", f.home, f.standby, at))
+			undo := pvc.CautionForClaims(claimsOf(f.Volumes)...).Before("To get it back, stop the application and run")
+			f.Advise(fmt.Sprintf("The discarded data is a recovery point in %s. %s", f.standby, undo),
+				f.recommend("restore", f.home, f.standby, at))
 			return
 		}
 		for _, t := range byTime[at] {

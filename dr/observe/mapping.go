@@ -73,7 +73,7 @@ func CheckRemapped(ctx context.Context, s *volume.Side, remap *records.Remap) er
 		return err
 	}
 	return obstacle.Refuse("it was mapped before it got the settings that mirroring needs, so Ceph can still damage "+
-		"its copy without an error. %s", s.DescribeRemap(pods))
+		"its copy without an error. %s", s.DescribeRemap(ctx, pods))
 }
 
 // readRemap sets Remap and RemapErr from the omap of the site's verifications.

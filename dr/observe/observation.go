@@ -67,6 +67,8 @@ type Site struct {
 	ToolboxFault string
 	// OutdatedPod is the name of a pod that uses the image, although the other cluster has taken it over by force.
 	OutdatedPod string
+	// OutdatedCaution precedes the advice to stop that pod.
+	OutdatedCaution pvc.Caution
 	// Schedule is that of a primary image.
 	Schedule *rbd.Schedule
 	// The next four fields are about a copy. DataPool is the result of rbd.Pool.DataPoolFor.

@@ -186,7 +186,7 @@ func readUsers(ctx context.Context, d Direction) {
 	}
 	if d.There.IsRead && d.Incoming().Reversed().IsOutdated() {
 		pod, err := s.RunningPod(ctx)
-		s.OutdatedPod = pod
+		s.OutdatedPod, s.OutdatedCaution = pod, s.StopCaution(ctx)
 		s.keep(err)
 	}
 }

@@ -29,6 +29,8 @@ type Inventory struct {
 	Classes []storagev1.StorageClass
 	// CannotReadSecrets is true if the client isn't allowed to read Secrets, so that no function tries to.
 	CannotReadSecrets bool
+	// CannotReadStatefulSets is the same for StatefulSets.
+	CannotReadStatefulSets bool
 
 	// namespace is the namespace that was passed to Read, and is empty for all namespaces.
 	namespace string

@@ -16,11 +16,15 @@ import (
 
 // CheckNoPod returns a refusal if one of the pods uses the volume, and a pending error if the only pods that use it are
 // shutting down. Pods that have succeeded or failed don't count.
-func (v *Volume) CheckNoPod(pods []corev1.Pod) (err error) {
+func (v *Volume) CheckNoPod(ctx context.Context, pods []corev1.Pod) (err error) {
 	for _, pod := range pods {
 		switch {
 		case !v.IsUsedBy(pod):
 		case pod.DeletionTimestamp == nil:
+			if caution := v.Cluster.CautionForPods(ctx, v.UsersIn(pods)...); len(caution) > 0 {
+				return obstacle.Refuse("pod %s in %s uses it. %s", pod.Name, v.Cluster.Name,
+					caution.Before("Then stop the application"))
+			}
 			return obstacle.Refuse("pod %s in %s uses it: stop the application first", pod.Name, v.Cluster.Name)
 		default:
 			err = obstacle.Pending("pod %s in %s is still shutting down", pod.Name, v.Cluster.Name)
@@ -95,6 +99,16 @@ func (i *Inventory) IsNodeReady(ctx context.Context, name string) (bool, error) 
 		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 	})
 	return isReady, i.unreadable("read node "+name, err)
+}
+
+// UsersIn returns those of the pods for which IsUsedBy is true.
+func (v *Volume) UsersIn(pods []corev1.Pod) (users []corev1.Pod) {
+	for _, pod := range pods {
+		if v.IsUsedBy(pod) {
+			users = append(users, pod)
+		}
+	}
+	return users
 }
 
 // IsUsedBy returns whether the pod refers to the volume's PVC, and has neither succeeded nor failed.

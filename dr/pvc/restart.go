@@ -1,6 +1,7 @@
 package pvc
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,14 +36,12 @@ func WorkloadOf(pod corev1.Pod) string {
 	return "pod " + pod.Name
 }
 
-// DescribeRemap says how to make the nodes map the volume again, in a sentence without a period. Deleting a pod isn't
+// DescribeRemap says how to make the nodes map the volume again, without a final period. Deleting a pod isn't
 // enough, because the kubelet keeps the mapping if the next pod comes soon.
-func (v *Volume) DescribeRemap(pods []corev1.Pod) string {
+func (v *Volume) DescribeRemap(ctx context.Context, pods []corev1.Pod) string {
 	var steps []string
+	pods = v.UsersIn(pods)
 	for _, pod := range pods {
-		if !v.IsUsedBy(pod) {
-			continue
-		}
 		step := "stop " + WorkloadOf(pod)
 		if scalable := ScalableOwner(pod); scalable != "" {
 			step = "scale " + scalable + " to 0"
@@ -54,6 +53,7 @@ func (v *Volume) DescribeRemap(pods []corev1.Pod) string {
 		return "No pod uses it, so wait until " + released + ", and stop any other client of its image"
 	}
 	slices.Sort(steps)
-	return fmt.Sprintf("Restart the application in %s once: %s, and start it again when %s", v.Cluster.Name,
+	restart := fmt.Sprintf("Restart the application in %s once: %s, and start it again when %s", v.Cluster.Name,
 		strings.Join(slices.Compact(steps), " and "), released)
+	return v.Cluster.CautionForPods(ctx, pods...).Before(restart)
 }

@@ -43,7 +43,7 @@ func newUnusedCheck(ctx context.Context, r *Runner, sides []*volume.Side) func()
 			if err != nil {
 				return err
 			}
-			if err := s.CheckNoPod(found.Pods); err != nil {
+			if err := s.CheckNoPod(ctx, found.Pods); err != nil {
 				return err
 			}
 			for _, a := range s.AttachmentsIn(found.Attachments) {

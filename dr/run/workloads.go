@@ -3,9 +3,13 @@ package run
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -48,12 +52,12 @@ func ShowWorkloads(ctx context.Context, r *Runner, sides []*volume.Side) (withou
 	if err != nil {
 		return nil, err
 	}
-	byNamespace := map[string][]string{}
+	byNamespace := map[string][]corev1.Pod{}
 	for _, s := range sides {
 		isUsed := false
 		for _, pod := range users.Pods {
 			if s.IsUsedBy(pod) && pod.DeletionTimestamp == nil {
-				byNamespace[pod.Namespace], isUsed = append(byNamespace[pod.Namespace], pvc.WorkloadOf(pod)), true
+				byNamespace[pod.Namespace], isUsed = append(byNamespace[pod.Namespace], pod), true
 			}
 		}
 		if !isUsed {
@@ -62,8 +66,22 @@ func ShowWorkloads(ctx context.Context, r *Runner, sides []*volume.Side) (withou
 	}
 	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		r.isInUse = true
-		r.Announce("These workloads of namespace %s in %s use the volumes, and have to stop first: %s.", namespace,
-			cluster.Name, strings.Join(slices.Compact(slices.Sorted(slices.Values(byNamespace[namespace]))), ", "))
+		workloads := sets.New[string]()
+		for _, pod := range byNamespace[namespace] {
+			workloads.Insert(pvc.WorkloadOf(pod))
+		}
+		text := fmt.Sprintf("These workloads of namespace %s in %s use the volumes, and have to stop first: %s.",
+			namespace, cluster.Name, strings.Join(sets.List(workloads), ", "))
+		r.Announce("%s", cluster.CautionForPods(ctx, byNamespace[namespace]...).Before(text))
 	}
 	return withoutPod, nil
+}
+
+// StopCaution returns the caution for stopping the applications of all these volumes.
+func StopCaution(ctx context.Context, sides []*volume.Side) pvc.Caution {
+	sentences := sets.New[string]()
+	for _, s := range sides {
+		sentences.Insert(s.StopCaution(ctx)...)
+	}
+	return sets.List(sentences)
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -111,8 +112,8 @@ func (report *Report) outageHeadline(lost, survivor Site, now time.Time) headlin
 			lost.Name, survivor.Name))
 	case len(takenOver) > 0:
 		h.next = report.recommend("failback", lost.Name, survivor.Name).After(fmt.Sprintf(
-			"The applications can run in %[2]s, but their data has no second copy. When %[1]s is back, stop the "+
-				"applications there, and run", lost.Name, survivor.Name))
+			"The applications can run in %s, but their data has no second copy. %s", survivor.Name,
+			stopCaution(takenOver).Before("When "+lost.Name+" is back, stop the applications there, and run")))
 	case len(running) > 0:
 		h.next = advice.Say("Nothing is mirrored until %s is back. Ceph then catches up by itself.", lost.Name)
 	}
@@ -146,10 +147,19 @@ func (report *Report) returnHeadline(returned []Status, now time.Time) headline 
 		first.from, first.by, volume.Count(len(returned)), since(first.at, now))
 	next := fmt.Sprintf("Stop the applications in %[1]s, and leave them running in %[2]s. This command then discards "+
 		"the version in %[1]s, copies the one in %[2]s, and moves the volumes back to %[1]s", first.from, first.by)
+	next = stopCaution(returned).Before(next)
 	return headline{
 		verdict: []string{verdict}, next: report.recommend("failback", first.from, first.by).After(next),
 		isDisaster: true,
 	}
+}
+
+func stopCaution(volumes []Status) pvc.Caution {
+	var claims []string
+	for _, v := range volumes {
+		claims = append(claims, v.Claim)
+	}
+	return pvc.CautionForClaims(claims...)
 }
 
 // describeProtection is the verdict while both clusters answer.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -60,6 +61,7 @@ func (report *Report) explainSplit(split Split, isVerbose bool) advice.Text {
 	if slices.ContainsFunc(report.Volumes, mayBeRefused) {
 		return text
 	}
-	return advice.Join(text, advice.Volume("failover", from, to, "-n", split.Namespace, "--all").After(
-		fmt.Sprintf("To have all of them in %s, stop the applications in %s and run", to, from)))
+	next := pvc.CautionForClaims(split.Claims[from]...).Before(
+		fmt.Sprintf("To have all of them in %s, stop the applications in %s and run", to, from))
+	return advice.Join(text, advice.Volume("failover", from, to, "-n", split.Namespace, "--all").After(next))
 }

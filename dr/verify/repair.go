@@ -145,8 +145,8 @@ func checkRewritable(ctx context.Context, s *volume.Side) error {
 	}
 	err = observe.CheckNoClient(ctx, s)
 	if len(nodes) > 0 || obstacle.IsPending(err) {
-		return obstacle.Refuse("it is in use in %s, and %s can only be repaired while it is unused. Stop the "+
-			"application, and run this command again", s.Cluster.Name, kind)
+		return obstacle.Refuse("it is in use in %s, and %s can only be repaired while it is unused. %s",
+			s.Cluster.Name, kind, s.StopCaution(ctx).Before("Stop the application, and run this command again"))
 	}
 	return err
 }

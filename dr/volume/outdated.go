@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
@@ -64,13 +65,14 @@ func (p Pair) IsOutdated() bool {
 
 // OutdatedPodError returns the refusal for a pod that uses an outdated image. A cluster that returns from a disaster
 // starts its pods again, and nothing in Kubernetes or Ceph keeps them from writing.
-func (p Pair) OutdatedPodError(pod string) error {
+func (p Pair) OutdatedPodError(pod string, caution pvc.Caution) error {
 	at, _ := p.TookOver()
 	how := ""
 	if owner, isFromGit := p.From.GitOpsOwner(); isFromGit {
 		how = " with a commit, because " + owner.String() + " would undo any other change"
 	}
 	return obstacle.Refuse("pod %[1]s in %[2]s runs on outdated data, because %[3]s took the volume over by force at "+
-		"%[4]s. A resync discards whatever that pod writes. Stop the application in %[2]s%[5]s",
-		pod, p.From.Cluster.Name, p.To.Cluster.Name, at.Format(time.RFC3339), how)
+		"%[4]s. A resync discards whatever that pod writes. %[5]s",
+		pod, p.From.Cluster.Name, p.To.Cluster.Name, at.Format(time.RFC3339),
+		caution.Before("Stop the application in "+p.From.Cluster.Name+how))
 }

@@ -209,7 +209,8 @@ def fail_if_map_hides(pool, image, set_number):
 
     for number in scan_objects(image, range(first, first + image.stripe_count()), is_hidden):
         raise Failure("its object map lacks object {}, which has data, so a repair could change what the application "
-                      "reads. Stop the application, and wait until no node has the volume mapped. Then rebuild the map "
+                      "reads. A StatefulSet only keeps its PVCs if its persistentVolumeClaimRetentionPolicy is Retain. "
+                      "Stop the application, and wait until no node has the volume mapped. Then rebuild the map "
                       "with rbd object-map rebuild, and check the data before you run this command again"
                       .format(number))
 
