@@ -73,3 +73,25 @@ func TestModulesAreASCII(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectedKeyHasItsOwnMessage(t *testing.T) {
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip("python3 isn't installed")
+	}
+	var p program
+	require.NoError(t, json.Unmarshal(encodeProgram(), &p))
+	p.Modules["ops.loader"] = fakeBindings + `
+rados.TimedOut = TimeoutError
+rados.Rados().connect.side_effect = OSError(13, "RADOS permission denied")
+` + p.Modules["ops.loader"]
+	line, err := json.Marshal(p)
+	require.NoError(t, err)
+	for user, want := range map[string]string{"admin": "Restart the toolbox", "agent": "Restart the volume agent"} {
+		cmd := exec.CommandContext(t.Context(), "python3", "-c", bootstrap)
+		cmd.Dir, cmd.Stdin = t.TempDir(), bytes.NewReader(append(line, '\n'))
+		cmd.Env = append(cmd.Environ(), UserVariable+"="+user)
+		out, _ := cmd.CombinedOutput()
+		require.Regexp(t, "RADOS permission denied.*may have been rotated.*"+want, string(out))
+		require.Equal(t, Rejected, cmd.ProcessState.ExitCode())
+	}
+}

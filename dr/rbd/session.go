@@ -43,6 +43,7 @@ func (e Error) Error() string { return e.Message }
 // The values of Error.Number that callers act on.
 const (
 	NotFound    = 2
+	Rejected    = 13
 	Busy        = 16
 	PoolFull    = 28
 	ReadOnly    = 30
@@ -69,6 +70,12 @@ func HasCrashed(err error) bool {
 	}
 	// A toolbox runs on Linux even if the plugin doesn't, and these two have the same numbers everywhere.
 	return signal == syscall.SIGSEGV || signal == syscall.SIGABRT
+}
+
+// IsKeyRejected returns whether the script in a toolbox has ended because Ceph, which is running, refused its key.
+func IsKeyRejected(err error) bool {
+	remote, hasExited := errors.AsType[remoteExit](err)
+	return hasExited && remote.ExitStatus() == Rejected
 }
 
 // remoteExit is client-go's error for a command in a pod. Its status is 128 plus the number of a fatal signal.

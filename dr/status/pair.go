@@ -51,7 +51,8 @@ func (site *Site) read(ctx context.Context, cluster *volume.Inventory, all []*ob
 			}
 		}
 	}
-	site.LacksAccess = site.LacksAccess || volume.IsDenied(site.Err) || errors.Is(site.Err, toolbox.ErrMissing)
+	isToolboxUnusable := errors.Is(site.Err, toolbox.ErrMissing) || rbd.IsKeyRejected(site.Err)
+	site.LacksAccess = site.LacksAccess || volume.IsDenied(site.Err) || isToolboxUnusable
 }
 
 // describePeerProblem quotes the reason for the alert VolumePeerUnreachable.

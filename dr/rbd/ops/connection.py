@@ -47,6 +47,9 @@ def connect():
         if isinstance(error, rados.TimedOut):
             print(error, file=sys.stderr)
             sys.exit(errno.ETIMEDOUT)
+        if getattr(error, "errno", None) == errno.EACCES:
+            print("{}. {}".format(error, describe_rejection()), file=sys.stderr)
+            sys.exit(errno.EACCES)
         print("{}{}".format(error, describe_login()), file=sys.stderr)
         sys.exit(1)
 
@@ -65,6 +68,16 @@ def key_type():
         if found:
             return {1: "aes", 2: "aes256k"}.get(base64.b64decode(found[1])[0], "unknown")
     return "unknown"
+
+
+def describe_rejection() -> str:
+    """Returns the cause and the remedy for a key that the mons don't accept."""
+    if IS_REMOTE:
+        return "The other cluster has rejected the volume agent's key, which may have been rotated. Run connect again"
+    if CEPH_USER == "admin":
+        return ("Ceph has rejected the key of Rook's toolbox, which may have been rotated since the toolbox started. "
+                "Restart the toolbox by deleting its pod, and run the command again")
+    return "Ceph has rejected the volume agent's key, which may have been rotated. Restart the volume agent"
 
 
 def describe_login():
