@@ -91,7 +91,7 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 			records.Images.Set(wanted, v.From.ImageName, v.record())
 		}
 		if v.From.HasClaim() && v.isMissingInPeer() {
-			claim := records.ClaimOf(v.From)
+			claim := observe.MissingClaim(v.From, v.Need)
 			if v.role == NoRole {
 				err := r.workOn(v).Err
 				claim.Refusal, claim.Needs = messageOf(err), protect.SpaceNeedOf(err)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -172,6 +173,7 @@ func newSite(t testing.TB, name string, poolID int, c Ceph) *Site {
 	t.Helper()
 	// The fake client adds kinds to its scheme.
 	scheme := runtime.NewScheme()
+	require.NoError(t, appsv1.AddToScheme(scheme))
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), storagev1.AddToScheme(scheme),
 		admissionregistrationv1.AddToScheme(scheme), networkingv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
 	s := &Site{Ceph: c, T: t, Name: name, PoolID: poolID, Admin: fixture.FastClient(scheme).Build()}

@@ -67,7 +67,7 @@ func (f *forcedFailover) find(ctx context.Context, from, to volume.Cluster) ([]*
 		case v.Protection == volume.Undecided:
 			errs = append(errs, volume.FailureOf(v, v.Reason))
 		default:
-			f.Skip(v, "%v", v.Reason)
+			f.Skip(v, "%v", obstacle.WithoutProtect(v.Reason, ""))
 		}
 	}
 	f.takenNames = f.accountFor(ctx, claims, survivor, found)

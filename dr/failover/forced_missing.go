@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -12,8 +13,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -149,19 +152,36 @@ func (f *forcedFailover) accountFor(
 	return taken
 }
 
+// maxManagerBytes has room for a kind and the longest name of an object.
+const maxManagerBytes = 300
+
 // describeCopy says where the surviving cluster has the data of a PVC that the failover doesn't bring back. s is the
 // volume with its image there, or nil. It returns "" if it is certain that there is no copy.
 func describeCopy(ctx context.Context, claim records.ImageClaim, s *volume.Side, survivor *volume.Inventory) string {
-	if claim.Image == (volume.Location{}) {
-		return ""
-	}
 	image := claim.Image.Spec()
-	hasData, err := searchPools(ctx, survivor, claim.Image)
+	var found rbd.Image
+	var err error
+	if claim.Image != (volume.Location{}) {
+		found, err = searchPools(ctx, survivor, claim.Image)
+	}
+	manager := reason.Foreign(reason.Shorten(claim.ManagedBy, maxManagerBytes))
+	if s != nil {
+		manager = cmp.Or(pvc.ManagerOf(s.CheckUnmanaged(ctx)), manager)
+	}
 	switch {
+	case manager != "" && found.Exists():
+		return fmt.Sprintf("%s has a copy of its image %s, but %s manages it. Promote it through that object, with "+
+			"replicationState: primary in %[1]s", survivor.Name, image, manager)
+	case manager != "" && claim.Image == volume.Location{}:
+		return fmt.Sprintf("%s manages it, so this command doesn't know whether %s has a copy. Promote it through "+
+			"that object, with replicationState: primary in %[2]s", manager, survivor.Name)
 	case err != nil:
 		return fmt.Sprintf("it is unknown whether %s has a copy of its image %s: %v", survivor.Name, image, err)
-	case !hasData:
+	case !found.Exists():
 		return ""
+	case found.Phase() == rbd.Journaled:
+		return fmt.Sprintf("%s has its image %s, but that is mirrored with a journal, which this command doesn't "+
+			"support. Promote it yourself with rbd", survivor.Name, image)
 	case s == nil:
 		return fmt.Sprintf("%s has a copy of its image %s, but no PersistentVolume for that. Create a static "+
 			"PersistentVolume and the PVC for the image, and run the command again", survivor.Name, image)
@@ -174,16 +194,16 @@ func describeCopy(ctx context.Context, claim records.ImageClaim, s *volume.Side,
 		advice.Docs+"use/disaster.md#if-a-pvc-was-renamed")
 }
 
-// searchPools returns whether a pool of this name in the surviving cluster has data of the image. It looks in each Ceph
+// searchPools returns the image if a pool of this name in the surviving cluster has data of it. It looks in each Ceph
 // cluster that the inventory knows, because the pool doesn't need a StorageClass to receive copies.
-func searchPools(ctx context.Context, survivor *volume.Inventory, image volume.Location) (bool, error) {
+func searchPools(ctx context.Context, survivor *volume.Inventory, image volume.Location) (rbd.Image, error) {
 	for _, known := range survivor.Pools() {
 		s := survivor.EmptySide()
 		s.Location = image
 		s.RookNamespace = known.RookNamespace
 		info, err := observe.PoolInfo(ctx, s)
 		if err != nil && !observe.IsForeign(ctx, s, err) {
-			return false, err
+			return rbd.Image{}, err
 		}
 		if !info.IsMirrored() {
 			continue
@@ -191,15 +211,16 @@ func searchPools(ctx context.Context, survivor *volume.Inventory, image volume.L
 		ids, err := observe.Once(s, "images in "+s.PoolName,
 			func() (map[string]string, error) { return s.Pool().ImageIDs(ctx) })
 		if err != nil {
-			return false, survivor.Unreadable("list the images of pool "+s.PoolName, err)
+			return rbd.Image{}, survivor.Unreadable("list the images of pool "+s.PoolName, err)
 		}
 		if ids[s.ImageName] == "" {
 			continue
 		}
 		err = observe.ReadImage(ctx, s)
-		if _, hasCopy := s.Image.NewestComplete(); err != nil || hasCopy || s.Image.IsWritable() {
-			return true, err
+		_, hasCopy := s.Image.NewestComplete()
+		if err != nil || hasCopy || s.Image.IsWritable() || s.Image.Phase() == rbd.Journaled {
+			return s.Image, err
 		}
 	}
-	return false, nil
+	return rbd.Image{}, nil
 }

@@ -86,7 +86,7 @@ func TestOneRefusedVolumeChangesNoOther(t *testing.T) {
 			[]step{protected, func(w *drtest.World) { w.West = w.East }}, drtest.DiscardEast, "the same image",
 		},
 		"no StorageClass": {[]step{noClass}, drtest.RunProtect, "no StorageClass"},
-		"not protected":   {nil, drtest.ToWest, "volume protect"},
+		"not protected":   {nil, drtest.ToWest, "give namespace shop the label"},
 		"an unknown name": {
 			[]step{protected},
 			func(c *drtest.Command) error { c.Names = []string{"a", "c"}; return drtest.ToWest(c) },

@@ -91,9 +91,14 @@ func classifyUnmarked(
 		return volume.Undecided, err
 	case isKnown && !i.Exists():
 		return volume.Unprotected, s.NoImageError()
+	case i.Phase() == rbd.Journaled:
+		return volume.Exempt, volume.ErrJournaled
 	case !i.IsMirrored():
 		// IsNewClone needs the image.
 		s.Image = i
+		if err := pvc.CheckNotHook(s.Claim); err != nil {
+			return volume.Unprotected, err
+		}
 		if i.Parent != nil {
 			return volume.Unprotected, volume.RefuseClone(i.Parent)
 		}

@@ -66,8 +66,7 @@ func CheckCanBeInSet(ctx context.Context, s *volume.Side) error {
 	case err != nil:
 		return err
 	case !s.Image.HasLock():
-		return obstacle.Refuse("the image of PVC %s lacks the feature %s: run volume protect", s.Claim.Name,
-			rbd.LockFeature)
+		return obstacle.NeedsProtect("the image of PVC %s lacks the feature %s", s.Claim.Name, rbd.LockFeature)
 	case records.Remaps.Lookup(stored, s.ImageName).For(s.Image).AwaitsRestart():
 		// An old mapping can ignore the lock with which a set makes writes wait.
 		return obstacle.Refuse("PVC %s was mapped before it got the settings that mirroring needs. Restart its "+

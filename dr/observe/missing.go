@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -65,7 +67,14 @@ func readNeeds(ctx context.Context, found []*volume.Volume, from, to *volume.Inv
 		if s != nil && !s.Cluster.IsReadOnly && !isPlaceholder() {
 			v.Need = readNeed(ctx, s.Cluster, s.Claim, namespaces)
 		}
+		if errors.Is(v.Reason, volume.ErrJournaled) && v.Need.ManagedErr == nil {
+			v.Need.ManagedErr = v.Reason
+		}
 		v.ExemptIfUnneeded()
+		if v.Protection == volume.Unprotected && v.IsMirroredByOthers() {
+			v.Reason = v.Need.ManagedErr
+		}
+		adviseLabel(ctx, v)
 	}
 	claimed := volume.Filter(found, func(v *volume.Volume) bool { return v.ClaimedSide() != nil })
 	byNamespace := volume.GroupBy(claimed, func(v *volume.Volume) string { return v.ClaimedSide().Claim.Namespace })
@@ -73,6 +82,20 @@ func readNeeds(ctx context.Context, found []*volume.Volume, from, to *volume.Inv
 		if s := v.ClaimedSide(); !s.Cluster.IsReadOnly && v.LacksCopy() {
 			v.Need.SharesPod = sharesPod(ctx, s, byNamespace[s.Claim.Namespace], marked)
 		}
+	}
+}
+
+// adviseLabel recommends the label instead of volume protect for a PVC that nobody has asked to protect yet. Without
+// the label, the next PVC of the namespace would have no copy either.
+func adviseLabel(ctx context.Context, v *volume.Volume) {
+	s := v.ClaimedSide()
+	isUnasked := v.Protection == volume.Unprotected && !v.IsMarked() && !v.Need.IsRequested
+	if s == nil || !isUnasked || s.Cluster.IsReadOnly || s.Image.Parent != nil {
+		return
+	}
+	if namespace, err := s.Cluster.Namespace(ctx, s.Claim.Namespace); err == nil && !pvc.AcceptsStandby(namespace) {
+		v.Reason = obstacle.WithoutProtect(v.Reason, fmt.Sprintf("To protect it, give namespace %s the label %s=true "+
+			"in both clusters", s.Claim.Namespace, v1alpha1.ProtectLabel))
 	}
 }
 
@@ -141,11 +164,26 @@ func ClaimsOf(ctx context.Context, i *volume.Inventory) []records.ImageClaim {
 		// A pending PVC may only be waiting for the standby of a protected volume.
 		isPlaceholder := s.PV == nil && names.Has(key) && !marked.hasReleased(i, key)
 		isListed := s.IsMarked() && s.IsBound()
-		if !isListed && !isPlaceholder && readNeed(ctx, i, claim, namespaces).IsExpected() {
-			found = append(found, records.ClaimOf(s))
+		if isListed || isPlaceholder {
+			continue
+		}
+		if need := readNeed(ctx, i, claim, namespaces); need.IsExpected() {
+			found = append(found, MissingClaim(s, need))
 		}
 	}
 	return found
+}
+
+// MissingClaim returns the record of a PVC that has no standby. If another tool mirrors it in a RADOS namespace or an
+// external Ceph cluster, the record has no image, because a failover would look for that in the wrong place.
+func MissingClaim(s *volume.Side, need volume.Need) records.ImageClaim {
+	claim := records.ClaimOf(s)
+	claim.ManagedBy = pvc.ManagerOf(need.ManagedErr)
+	hasRADOSNamespace := s.PV != nil && s.PV.Spec.CSI != nil && s.PV.Spec.CSI.VolumeAttributes["radosNamespace"] != ""
+	if claim.ManagedBy != "" && (hasRADOSNamespace || generatedClusterID.MatchString(s.RookNamespace)) {
+		claim.Image = volume.Location{}
+	}
+	return claim
 }
 
 // readRefusal sets the AgentRefusal of a volume that has no copy.

@@ -99,8 +99,8 @@ func (v *Volume) CheckBindable() error {
 		return nil
 	}
 	if ref := v.PV.Spec.ClaimRef; ref != nil && ref.UID != "" && ref.UID != v.Claim.UID {
-		return obstacle.Refuse("the PVC in %s can't bind, because the claimRef of PersistentVolume %s still refers to "+
-			"an earlier PVC: run volume protect", v.Cluster.Name, v.PV.Name)
+		return obstacle.NeedsProtect("the PVC in %s can't bind, because the claimRef of PersistentVolume %s still "+
+			"refers to an earlier PVC", v.Cluster.Name, v.PV.Name)
 	}
 	return nil
 }

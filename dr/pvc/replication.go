@@ -2,6 +2,8 @@ package pvc
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -48,8 +50,21 @@ func (v *Volume) CheckUnmanaged(ctx context.Context) error {
 		managedBy = "VolumeReplication " + name
 	}
 	if managedBy != "" {
-		return obstacle.Refuse("%s in %s manages it: change that object instead (%s)",
-			managedBy, v.Cluster.Name, advice.Docs+"reference/limits.md#volumes-that-cant-be-protected")
+		return obstacle.RefusedError{Err: managedError{object: managedBy, cluster: v.Cluster.Name}}
 	}
 	return nil
+}
+
+type managedError struct{ object, cluster string }
+
+func (e managedError) Error() string {
+	return fmt.Sprintf("%s in %s manages it: change that object instead (%s)", e.object, e.cluster,
+		advice.Docs+"reference/limits.md#volumes-that-cant-be-protected")
+}
+
+// ManagerOf returns the object for which CheckUnmanaged has refused a volume, such as "VolumeReplication db". It
+// returns "" for any other error.
+func ManagerOf(err error) string {
+	managed, _ := errors.AsType[managedError](err)
+	return managed.object
 }

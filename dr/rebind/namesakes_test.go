@@ -198,7 +198,7 @@ func TestCommandFailsIfItSkipsANamedVolume(t *testing.T) {
 			"promote it there first",
 		},
 		"verify, although an earlier volume of the PVC is protected": {
-			func(w *drtest.World) { release(w); w.East.Provision("b", "second") }, drtest.RunVerify, "volume protect",
+			func(w *drtest.World) { release(w); w.East.Provision("b", "second") }, drtest.RunVerify, "isn't mirrored",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -19,6 +19,8 @@ type Claim struct {
 	Refusal string `json:"refusal,omitempty"`
 	// Needs is zero unless the reason is a lack of space in the other cluster.
 	Needs SpaceNeed `json:"needs,omitzero"`
+	// ManagedBy is the object through which another tool mirrors the PVC, such as "VolumeReplication db".
+	ManagedBy string `json:"managedBy,omitempty"`
 }
 
 // SpaceNeed is the free space that a first copy needs in a data pool of the receiving cluster.
@@ -35,6 +37,8 @@ type ImageClaim struct {
 	Image   volume.Location
 	Refusal string
 	Needs   SpaceNeed
+	// ManagedBy can come from the peer, so it can't be trusted.
+	ManagedBy string
 }
 
 // ClaimOf returns the PVC of a side, with its image.
@@ -52,7 +56,7 @@ func MissingClaimsIn(stored Omap) []ImageClaim {
 				PersistentVolumeClaim: &corev1.PersistentVolumeClaim{
 					Namespace: namespace, Name: name, Labels: record.Labels,
 				},
-				Image: volume.ParseSpec(record.Image),
+				Image: volume.ParseSpec(record.Image), ManagedBy: record.ManagedBy,
 			})
 		}
 	}
@@ -70,7 +74,7 @@ func WithMissingClaims(stored Omap, namespace string, claims []ImageClaim) Omap 
 	maps.Copy(changed, stored)
 	maps.DeleteFunc(changed, func(key, _ string) bool { return strings.HasPrefix(key, prefix) })
 	for _, claim := range claims {
-		record := Claim{Labels: claim.Labels, Refusal: claim.Refusal, Needs: claim.Needs}
+		record := Claim{Labels: claim.Labels, Refusal: claim.Refusal, Needs: claim.Needs, ManagedBy: claim.ManagedBy}
 		if claim.Image.ImageName != "" {
 			record.Image = claim.Image.Spec()
 		}

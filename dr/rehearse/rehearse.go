@@ -208,7 +208,11 @@ func (s *site) choose(_ context.Context, volumes []*rehearsedVolume) error {
 	for _, v := range s.Volumes {
 		if v.LacksCopy() && v.From.HasClaim() {
 			v.MarkSkipped(v.Reason.Error())
-			s.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
+			if v.IsMirroredByOthers() {
+				s.WarnOf(v, "neither the rehearsal nor volume failover includes it: %v", v.Reason)
+			} else {
+				s.WarnOf(v, "it has no copy, so neither the rehearsal nor a failover gets its data: %v", v.Reason)
+			}
 		}
 	}
 	for _, v := range volumes {

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -78,6 +79,7 @@ func Decide(seen *observe.Observation, o Options, now time.Time) Status {
 		Namespace: seen.Key.Namespace, Claim: seen.Key.Name, PersistentVolume: seen.VolumeName(),
 		Image: seen.ImageSpec(), Released: seen.Release, Primary: []string{}, Problems: []string{},
 	}
+	v.protect = refusalOfProtect(seen)
 	if seen.Protection != volume.Protected {
 		v.State = explainMissingCopy(v)
 		return v.Status
@@ -123,6 +125,11 @@ func explainMissingCopy(v *verdict) State {
 	shadowed := cmp.Or(seen.From.Shadows(), seen.To.Shadows())
 	reason := cmp.Or(seen.Need.LabelErr, work.Err, seen.Reason)
 	switch {
+	case seen.IsMirroredByOthers():
+		v.add(seen.Need.ManagedErr)
+		v.addWarning("if you don't rely on these commands to fail it over, give the PVC the label %s=false",
+			v1alpha1.ProtectLabel)
+		return Unprotected
 	case shadowed != nil:
 		v.addProblem("this is the volume that shadows PersistentVolume %s, so it isn't protected", shadowed.PV.Name)
 		v.add(work.Err)
@@ -136,7 +143,7 @@ func explainMissingCopy(v *verdict) State {
 		v.addProblem(`it has no copy, and the volume agent in %s reports: "%s"`, seen.ClaimedSide().Cluster.Name,
 			records.QuoteAgent(seen.AgentRefusal))
 	} else {
-		v.addProblem("%s", reason)
+		v.addProblem("%s", v.protect.apply(reason))
 	}
 	if s := seen.ClaimedSide(); s != nil {
 		isOnlyCounted := seen.Need.IsUndecided() && seen.Protection != volume.Unprotected && !v.IsNamed
@@ -155,6 +162,7 @@ func explainMissingCopy(v *verdict) State {
 
 // add lists a refusal as a problem and any other error as unknown, each of them once. It returns whether err is nil.
 func (s *Status) add(err error) bool {
+	err = s.protect.apply(err)
 	list := &s.Unknown
 	if obstacle.IsRefused(err) {
 		list = &s.Problems

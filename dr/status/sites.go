@@ -10,6 +10,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
+	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -29,7 +30,7 @@ func checkSites(v *verdict) {
 			continue
 		}
 		site := &verdict{Options: v.Options, seen: v.seen, now: v.now, isDeleted: v.isDeleted}
-		site.Released = v.Released
+		site.Released, site.protect = v.Released, v.protect
 		for _, check := range siteChecks {
 			check(site, d)
 		}
@@ -126,11 +127,12 @@ func checkObjects(v *verdict, d observe.Direction) {
 		v.addProblem("it is primary in %s, but has no PVC there: run the failover again", cluster)
 	default:
 		warning := fmt.Sprintf("%[1]s has no PVC for it, but a failover to %[1]s creates one", cluster)
-		if ref := s.PV.Spec.ClaimRef; ref == nil || ref.UID != "" {
-			warning += ". If you create the PVC there yourself before the failover, it gets an empty volume. Run " +
-				"volume protect to prevent that"
+		if ref := s.PV.Spec.ClaimRef; ref != nil && ref.UID == "" {
+			v.addWarning("%s", warning)
+			return
 		}
-		v.addWarning("%s", warning)
+		v.warnOf(obstacle.NeedsProtectAs(warning+". If you create the PVC there yourself before the failover, it gets "+
+			"an empty volume", "Run volume protect to prevent that"))
 	}
 }
 
@@ -141,8 +143,7 @@ func checkObjectsOfReleased(v *verdict, s *observe.Site) {
 			"rebind, or delete the volume with volume prune", s.Cluster.Name)
 	}
 	if s.Side == v.seen.Standby() && s.Binding() == pvc.Claimed && v.seen.NeedsRetiring(*v.Released, v.now) {
-		v.addWarning("an application in %s can still find its standby PVC: run volume protect to delete it",
-			s.Cluster.Name)
+		v.warnOf(obstacle.NeedsProtect("an application in %s can still find its standby PVC", s.Cluster.Name))
 	}
 }
 
@@ -166,12 +167,12 @@ func checkPrimary(v *verdict, d observe.Direction) {
 		return
 	}
 	if chosen := s.Schedule.Chosen(); chosen != 0 && standby.HasPV() && standby.Interval() > chosen {
-		v.addWarning("after a forced failover, %s would only take a snapshot every %s: run volume protect",
-			standby.Cluster.Name, standby.Interval())
+		v.warnOf(obstacle.NeedsProtect("after a forced failover, %s would only take a snapshot every %s",
+			standby.Cluster.Name, standby.Interval()))
 	}
 	if standby.LacksMetadata(&s.Volume) {
-		v.addWarning("the PVC in %s lacks some labels or annotations, so -l or Helm may not recognize it after a "+
-			"disaster: run volume protect", standby.Cluster.Name)
+		v.warnOf(obstacle.NeedsProtect("the PVC in %s lacks some labels or annotations, so -l or Helm may not "+
+			"recognize it after a disaster", standby.Cluster.Name))
 	}
 }
 

@@ -94,6 +94,7 @@ type Status struct {
 	traits   map[string]traits
 	takeover *takeover
 	leftover leftover
+	protect  protectRefusal
 }
 
 // OwnCluster is the part of a Status that only the agent of one cluster can find out, and tells the other agent.

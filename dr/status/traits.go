@@ -55,13 +55,6 @@ func (s *Status) addAs(kind causeKind, err error) {
 	}
 }
 
-// addRepairable adds a problem that volume protect repairs.
-func (s *Status) addRepairable(format string, args ...any) {
-	err := obstacle.Refuse(format+": run volume protect", args...)
-	s.add(err)
-	s.mark(err.Error(), func(t *traits) { t.needsProtect = true })
-}
-
 // aboutTransfers runs a check, and sets isAboutTransfers for the messages that it adds.
 func (s *Status) aboutTransfers(check func()) {
 	earlier := s.messages()

@@ -15,7 +15,8 @@ type Uncopied struct {
 }
 
 // UncopiedAdvice follows the lines about the namespaces.
-const UncopiedAdvice = "If a namespace or a PVC doesn't need a copy, give it the label " + v1alpha1.ProtectLabel +
+const UncopiedAdvice = "To protect a namespace, give it the label " + v1alpha1.ProtectLabel + "=true in both " +
+	"clusters. If a namespace or a PVC doesn't need a copy, give it the label " + v1alpha1.ProtectLabel +
 	"=false. -o json says why each of these PVCs has none."
 
 func (u Uncopied) String() string {

@@ -54,14 +54,13 @@ func (e cloneError) Unwrap() error { return e.error }
 // takes space in both clusters and outlives its PVC. preparations are sentences that say what has to be done before the
 // image can be flattened.
 func RefuseClone(parent *rbd.Parent, preparations ...string) error {
-	remedies := slices.Concat(
-		[]string{"If it doesn't need a copy, give the PVC the label " + v1alpha1.ProtectLabel + "=false"},
-		preparations,
+	cause := fmt.Sprintf("it is a clone of %s/%s, and Ceph can't mirror a clone without its parent. If it doesn't "+
+		"need a copy, give the PVC the label %s=false", parent.Pool, parent.Image, v1alpha1.ProtectLabel)
+	remedies := slices.Concat(preparations,
 		[]string{"To protect it, run volume protect with --flatten for this PVC, which gives it its own data. The " +
 			"volume agent does that if the namespace has the annotation " + v1alpha1.FlattenClonesAnnotation +
 			"=true, or says in an Event of the PVC why it can't"})
-	return cloneError{obstacle.Refuse("it is a clone of %s/%s, and Ceph can't mirror a clone without its parent. %s",
-		parent.Pool, parent.Image, strings.Join(remedies, ". "))}
+	return cloneError{obstacle.NeedsProtectAs(cause, strings.Join(remedies, ". "))}
 }
 
 // OffersOptOut returns whether the reason why a PVC has no copy already says what OptOutAdvice says.

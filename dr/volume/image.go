@@ -10,6 +10,10 @@ import (
 // TrashPage is the address of the instructions for recovering an image from Ceph's trash.
 const TrashPage = advice.Docs + "use/delete.md#recover-a-deleted-image"
 
+// ErrJournaled refuses an image that somebody else mirrors with a journal.
+var ErrJournaled = obstacle.Refuse("its image is mirrored with a journal, but these commands only support snapshot " +
+	"mirroring")
+
 // Pool returns the pool of the image.
 func (s *Side) Pool() rbd.Pool {
 	return rbd.Pool{Name: s.PoolName, Call: s.Cluster.RBD(s.RookNamespace)}
@@ -47,8 +51,7 @@ func (s *Side) CheckMirrored() error {
 	case rbd.Unmirrored:
 		return s.NotMirroredError()
 	case rbd.Journaled:
-		return obstacle.Refuse("its image is mirrored with a journal, but these commands only support snapshot " +
-			"mirroring")
+		return ErrJournaled
 	default:
 		return nil
 	}
@@ -62,16 +65,16 @@ func (s *Side) NoImageError() error {
 
 // NotMirroredError is the refusal of a volume whose image exists on this side, but isn't mirrored.
 func (s *Side) NotMirroredError() error {
-	return obstacle.Refuse("its image in %s isn't mirrored. Run volume protect, or wait for the volume agent if you "+
-		"have just labeled the PVC or its namespace", s.Cluster.Name)
+	return obstacle.NeedsProtectAs("its image in "+s.Cluster.Name+" isn't mirrored",
+		"Run volume protect, or wait for the volume agent if you have just labeled the PVC or its namespace")
 }
 
 // CheckWritable refuses an image whose promotion has been interrupted.
 func (s *Side) CheckWritable() error {
 	switch s.Image.Phase() {
 	case rbd.Hidden:
-		return obstacle.Refuse("a forced failover to %s was interrupted before the promotion, or a volume restore "+
-			"hasn't finished. Run that command again, or run volume protect to undo it", s.Cluster.Name)
+		return obstacle.NeedsProtectAs("a forced failover to "+s.Cluster.Name+" was interrupted before the promotion, "+
+			"or a volume restore hasn't finished. Run that command again", "To undo it instead, run volume protect")
 	case rbd.Restoring:
 		return obstacle.Refuse("its promotion in %[1]s hasn't finished, so it can't be mounted. To finish it, run the "+
 			"interrupted command again: volume restore, or volume failover --force with %[1]s as the second context",

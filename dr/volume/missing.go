@@ -89,6 +89,12 @@ func (v *Volume) ExemptIfUnneeded() {
 	}
 }
 
+// IsMirroredByOthers returns whether another tool mirrors the volume, so that it probably has a copy, although not
+// from us.
+func (v *Volume) IsMirroredByOthers() bool {
+	return v.Need.ManagedErr != nil && v.Protection != Protected && !v.IsMarked()
+}
+
 // LacksCopy returns whether the volume is known to have no copy, although it is expected to have one or has had one.
 func (v *Volume) LacksCopy() bool {
 	switch v.Protection {

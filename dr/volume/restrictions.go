@@ -34,10 +34,10 @@ func (p Pair) CheckRestrictions() error {
 	case !p.LacksRestrictions():
 		return nil
 	case p.To.Image.Restrictions.ServiceAccounts != p.From.Image.Restrictions.Sanitized().ServiceAccounts:
-		return obstacle.Refuse("its copy in %s has an outdated list of the ServiceAccounts that may mount it: run "+
-			"volume protect", p.To.Cluster.Name)
+		return obstacle.NeedsProtect("its copy in %s has an outdated list of the ServiceAccounts that may mount it",
+			p.To.Cluster.Name)
 	}
-	return obstacle.Refuse("its copy in %s has outdated I/O limits: run volume protect", p.To.Cluster.Name)
+	return obstacle.NeedsProtect("its copy in %s has outdated I/O limits", p.To.Cluster.Name)
 }
 
 // NeedsRecordedRestrictions returns whether the cluster's record knows more than the side's image. An image that is

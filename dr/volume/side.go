@@ -99,7 +99,7 @@ func Locate(pv *corev1.PersistentVolume) (Location, error) {
 	l := Location{RookNamespace: attributes["clusterID"], PoolName: attributes["pool"], ImageName: ImageNameOf(pv)}
 	switch {
 	case pvc.IsTrue(attributes["encrypted"]):
-		return l, obstacle.Refuse("it is encrypted, and the other cluster wouldn't have its key: see %s",
+		return l, obstacle.Refuse("it is encrypted, and these commands can't protect encrypted volumes: see %s",
 			UnsupportedPage)
 	case attributes["radosNamespace"] != "":
 		return l, obstacle.Refuse("its image is in a RADOS namespace: see %s", UnsupportedPage)

@@ -67,7 +67,7 @@ func (s *Side) checkHandle(source *Side, found Surroundings) error {
 // CheckRegistered refuses a PersistentVolume that the driver has no record of. Since 3.17.2, it can't attach that.
 func (s *Side) CheckRegistered(record rbd.CSIRecord) error {
 	if _, isKnown := HandleOf(s.PV); isKnown && record.Image == "" {
-		return obstacle.Refuse("the CSI driver in %s has no record of it: run volume protect", s.Cluster.Name)
+		return obstacle.NeedsProtect("the CSI driver in %s has no record of it", s.Cluster.Name)
 	}
 	return nil
 }
