@@ -63,4 +63,6 @@ var (
 	AddressesOfPeer = define(inPeer, "kubectl get service,globalingressip -A")
 
 	ResyncImage = define(inToolbox, "rbd mirror image resync %s")
+	// RemoveLock takes the POOL/NAME of an image.
+	RemoveLock = define(inToolbox, "rbd feature disable %s exclusive-lock")
 )

@@ -96,6 +96,9 @@ const (
 	// FlattenClonesAnnotation with the value "true" on a Namespace lets the volume agent flatten the clones that it is
 	// asked to protect there.
 	FlattenClonesAnnotation = "rook-clusterset.io/flatten-clones"
+	// AllowLockAnnotation with the value "true" on a PersistentVolume lets its image get the feature exclusive-lock,
+	// although several nodes have it mapped.
+	AllowLockAnnotation = "rook-clusterset.io/allow-exclusive-lock"
 	// OwnerAnnotation on a protected PersistentVolume names the operator's object that owns its PVC where the volume is
 	// primary, such as "Cluster db".
 	OwnerAnnotation = "rook-clusterset.io/owner"

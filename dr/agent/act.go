@@ -23,7 +23,7 @@ func (r *round) act(ctx context.Context) {
 	r.startFirstCopies(ctx)
 }
 
-// actOn does the work for a volume that is already mirrored. It never writes to a primary image.
+// actOn does the work for a volume that is already mirrored. Only protect.FollowMode writes to a primary image.
 func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 	if err := r.keepRestrictions(ctx, v); err != nil {
 		return err
@@ -35,7 +35,10 @@ func (r *round) actOn(ctx context.Context, v *agentVolume) error {
 			if err := s.CheckUnmanaged(ctx); err != nil {
 				return err
 			}
-			return protect.Maintain(ctx, runner, v.Volume)
+			if err := protect.Maintain(ctx, runner, v.Volume); err != nil || v.pool.PeerErr != nil {
+				return err
+			}
+			return protect.FollowMode(ctx, runner, v.Pair)
 		})
 	case followPrimary:
 		return r.withLockOnDemand(ctx, func(ctx context.Context, runner *run.Runner) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"sync"
 
 	storagev1 "k8s.io/api/storage/v1"
 
@@ -45,25 +46,72 @@ func MakeSafe(ctx context.Context, r *run.Runner, p volume.Pair) (*records.Remap
 			return nil, err
 		}
 	}
-	if err := setMapOptions(ctx, r, s, safe.MapOptions); err != nil || s.Image.HasLock() {
-		return remap, err
+	return remap, applySettings(ctx, r, s, inherited.Follow(safe.MapOptions), !s.Image.HasLock())
+}
+
+// FollowMode gives the image of the side From the ms_mode that its own map options hide.
+func FollowMode(ctx context.Context, r *run.Runner, p volume.Pair) error {
+	inherited, err := observe.InheritedMapOptions(ctx, p)
+	if err != nil {
+		return err
 	}
-	return remap, r.Change(ctx, s, "enable the image feature "+rbd.LockFeature,
+	return applySettings(ctx, r, p.From, inherited.Follow(p.From.Image.MapOptions), false)
+}
+
+// applySettings records how to undo its changes before it makes them.
+func applySettings(ctx context.Context, r *run.Runner, s *volume.Side, options string, addsLock bool) error {
+	changesOptions := s.Image.MapOptions != options
+	if !changesOptions && !addsLock {
+		return nil
+	}
+	earlier, present, err := readEdit(ctx, s)
+	if err != nil {
+		return err
+	}
+	edit := mapping.Edit{Before: present, After: options}
+	if earlier != nil {
+		edit.Before, edit.Locked = earlier.Undo(present), earlier.Locked
+	}
+	if addsLock {
+		edit.Locked = s.ImageName
+	}
+	record := sync.OnceValue(func() error {
+		return s.Pool().SetMetadata(ctx, s.OpenName(), v1alpha1.MapOptionsMetadataKey, pvc.Encode(edit))
+	})
+	change := func(what string, write func() error) error {
+		return r.Change(ctx, s, what, func() error {
+			if err := record(); err != nil {
+				return err
+			}
+			return write()
+		})
+	}
+	if changesOptions {
+		err = change("set the image's map options to "+options,
+			func() error { return s.Pool().SetMetadata(ctx, s.OpenName(), rbd.MapOptionsKey, options) })
+	}
+	if err != nil || !addsLock {
+		return err
+	}
+	return change("enable the image feature "+rbd.LockFeature,
 		func() error { return s.Pool().EnableLock(ctx, s.OpenName()) })
 }
 
-func setMapOptions(ctx context.Context, r *run.Runner, s *volume.Side, options string) error {
-	if s.Image.MapOptions == options {
-		return nil
+// readEdit returns the record of applySettings or nil, and the map options that the image has now.
+func readEdit(ctx context.Context, s *volume.Side) (_ *mapping.Edit, options string, _ error) {
+	const editKey = v1alpha1.MapOptionsMetadataKey
+	stored, err := s.Pool().Metadata(ctx, rbd.MirroredImage{Name: s.OpenName()}, editKey, rbd.MapOptionsKey)
+	edit := &mapping.Edit{}
+	if json.Unmarshal([]byte(stored[editKey]), edit) != nil {
+		edit = nil
 	}
-	edit := mapping.Edit{Before: s.Image.MapOptions, After: options}
-	return r.Change(ctx, s, "set the image's map options to "+options, func() error {
-		err := s.Pool().SetMetadata(ctx, s.OpenName(), v1alpha1.MapOptionsMetadataKey, pvc.Encode(edit))
-		if err != nil {
-			return err
-		}
-		return s.Pool().SetMetadata(ctx, s.OpenName(), rbd.MapOptionsKey, options)
-	})
+	return edit, stored[rbd.MapOptionsKey], s.Cluster.Unreadable("read its map options", err)
+}
+
+// HasAddedLock returns whether the image has its lock from MakeSafe. RestoreMapOptions removes the record of that.
+func HasAddedLock(ctx context.Context, s *volume.Side) (bool, error) {
+	edit, _, err := readEdit(ctx, s)
+	return edit != nil && edit.Locked == s.ImageName && s.Image.HasLock(), err
 }
 
 // ListOldMappings completes the record from MakeSafe, and returns it or nil. The VolumeAttachments of the cluster have
@@ -111,19 +159,17 @@ func ForgetRemap(ctx context.Context, r *run.Runner, s *volume.Side) error {
 	return writeRemap(ctx, r, s, "remove the record of its old mappings", nil)
 }
 
-// RestoreMapOptions removes the map options that MakeSafe has added. The image keeps its lock, which is Ceph's default.
+// RestoreMapOptions removes the map options that MakeSafe has added. The image keeps its lock, on which a mapping can
+// rely.
 func RestoreMapOptions(ctx context.Context, r *run.Runner, s *volume.Side) error {
-	const editKey = v1alpha1.MapOptionsMetadataKey
-	stored, err := s.Pool().Metadata(ctx, rbd.MirroredImage{Name: s.OpenName()}, editKey, rbd.MapOptionsKey)
-	var edit mapping.Edit
-	if err != nil || json.Unmarshal([]byte(stored[editKey]), &edit) != nil {
-		return s.Cluster.Unreadable("read its map options", err)
+	edit, present, err := readEdit(ctx, s)
+	if edit == nil {
+		return err
 	}
 	return r.Change(ctx, s, "remove the map options that it got for mirroring", func() error {
-		err := s.Pool().SetMetadata(ctx, s.OpenName(), rbd.MapOptionsKey, edit.Undo(stored[rbd.MapOptionsKey]))
-		if err != nil {
+		if err := s.Pool().SetMetadata(ctx, s.OpenName(), rbd.MapOptionsKey, edit.Undo(present)); err != nil {
 			return err
 		}
-		return s.Pool().SetMetadata(ctx, s.OpenName(), editKey, "")
+		return s.Pool().SetMetadata(ctx, s.OpenName(), v1alpha1.MapOptionsMetadataKey, "")
 	})
 }

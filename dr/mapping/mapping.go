@@ -85,8 +85,8 @@ func Check(pv *corev1.PersistentVolume, i rbd.Image, cluster string) error {
 			strings.Join(cancelled, " and "), Page)
 	}
 	if missing := Missing(pv, i); len(missing) > 0 {
-		return obstacle.Refuse("it lacks the settings that mirroring needs (%s), so Ceph can damage its copy without "+
-			"an error: run volume protect", strings.Join(missing, ", "))
+		return obstacle.NeedsProtect("it lacks the settings that mirroring needs (%s), so Ceph can damage its copy "+
+			"without an error", strings.Join(missing, ", "))
 	}
 	return nil
 }
@@ -131,6 +131,28 @@ func (in Inherited) Merge() string {
 	return strings.Join(options, ",")
 }
 
+// HiddenBy returns the mode that an image with this value of its own misses, or "". Rook sets a mode when a cluster
+// begins to require msgr2 or encryption, which can be long after the image got its value. Any mode other than the
+// default one is somebody's choice, or already prefers encryption.
+func (in Inherited) HiddenBy(options string) string {
+	present, wanted := ModeOf(options), ModeOf(in.Merge())
+	canFollow := options != "" && (present == "" || present == DefaultMode)
+	fitsBothClusters := in.Check(rbd.Image{}) == nil
+	if canFollow && fitsBothClusters && slices.Index(modes, wanted) > slices.Index(modes, present) {
+		return wanted
+	}
+	return ""
+}
+
+// Follow returns an image's own value with the mode that it has been hiding.
+func (in Inherited) Follow(options string) string {
+	hidden := in.HiddenBy(options)
+	if hidden == "" {
+		return options
+	}
+	return strings.Join(append(slices.DeleteFunc(split(options), isMode), hidden), ",")
+}
+
 func isMode(option string) bool { return slices.Contains(modes, option) }
 
 // ModeOf returns the option that sets ms_mode, or "".
@@ -143,11 +165,13 @@ func ModeOf(options string) string {
 	return ""
 }
 
-// Edit is how the map options of an image have been changed. It is stored as JSON in the image's metadata.
+// Edit is how the settings of an image have been changed. It is stored as JSON in the image's metadata.
 type Edit struct {
 	// Before is empty if the image had no value of its own.
 	Before string `json:"before"`
 	After  string `json:"after"`
+	// Locked is the name of the image if it got its lock for mirroring. A clone inherits this record, but not the lock.
+	Locked string `json:"locked,omitempty"`
 }
 
 // Undo returns the present value of the image without the edit. It keeps what somebody else has changed since.

@@ -85,7 +85,8 @@ func TestSafeImageLosesNothingAndCanGoBack(t *testing.T) {
 		safe := Safe(before, inherited.Merge())
 		require.Empty(t, Missing(pvWith(), safe))
 		require.Equal(t, safe, Safe(safe, draw()))
-		require.Equal(t, before.MapOptions, Edit{before.MapOptions, safe.MapOptions}.Undo(safe.MapOptions))
+		edit := Edit{Before: before.MapOptions, After: safe.MapOptions}
+		require.Equal(t, before.MapOptions, edit.Undo(safe.MapOptions))
 
 		applied := before.MapOptions
 		if applied == "" {
@@ -95,5 +96,20 @@ func TestSafeImageLosesNothingAndCanGoBack(t *testing.T) {
 		kept := slices.DeleteFunc(split(applied),
 			func(o string) bool { return isMode(o) || o == "trim" || o == "share" })
 		require.Subset(t, split(safe.MapOptions), kept)
+	}
+}
+
+func TestImageOnlyFollowsAStrongerMode(t *testing.T) {
+	for _, c := range []struct{ ofImage, own, peer, want string }{
+		{"notrim", "", "", ""},
+		{"notrim", "", "ms_mode=secure", "ms_mode=secure"},
+		{"notrim", legacyMode, legacyMode, legacyMode},
+		{"notrim", legacyMode, "ms_mode=secure", ""},
+		{DefaultMode, "ms_mode=secure", "", "ms_mode=secure"},
+		{DefaultMode, "ms_mode=crc", "", ""},
+		{legacyMode, "ms_mode=secure", "", ""},
+		{"", "ms_mode=secure", "", ""},
+	} {
+		require.Equal(t, c.want, Inherited{c.own, c.peer}.HiddenBy(c.ofImage), "%+v", c)
 	}
 }

@@ -51,14 +51,36 @@ func Mappings(ctx context.Context, s *volume.Side, all []storagev1.VolumeAttachm
 	return found, err
 }
 
+// CountUsers returns the number of nodes that use a volume, or that of its Ceph clients if there are more of those.
+func CountUsers(ctx context.Context, s *volume.Side) (int, error) {
+	users, err := ReadUsers(ctx, s.Cluster, s.Claim.Namespace)
+	if err != nil {
+		return 0, err
+	}
+	mappings, err := Mappings(ctx, s, nil)
+	return max(len(s.NodesIn(users.Pods, users.Attachments)), len(mappings.Clients)), err
+}
+
+// HiddenMode returns the ms_mode that the own map options of the pair's primary image hide, or "".
+func HiddenMode(ctx context.Context, p volume.Pair) (string, error) {
+	s := p.From
+	if _, isKernel := mapping.Options(s.PV, ""); !isKernel || s.Image.MapOptions == "" {
+		return "", nil
+	}
+	inherited, err := InheritedMapOptions(ctx, p)
+	if err != nil {
+		return "", err
+	}
+	return inherited.HiddenBy(s.Image.MapOptions), nil
+}
+
 // CheckRemapped refuses a volume while one of the old mappings exists, and says how to end them.
 func CheckRemapped(ctx context.Context, s *volume.Side, remap *records.Remap) error {
 	switch {
 	case !remap.AwaitsRestart():
 		return nil
 	case !remap.IsListed:
-		return obstacle.Refuse("the change of its map options in %s hasn't finished: run volume protect",
-			s.Cluster.Name)
+		return obstacle.NeedsProtect("the change of its map options in %s hasn't finished", s.Cluster.Name)
 	}
 	attachments, err := s.EarlierAttachments(ctx)
 	if err != nil {

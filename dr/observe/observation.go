@@ -63,6 +63,8 @@ type Site struct {
 	ManagedErr error
 	// RemapErr is the result of CheckRemapped.
 	RemapErr error
+	// HiddenMode is the result of the function of that name, for a primary image.
+	HiddenMode string
 	// ToolboxFault is the result of rbd.Preflight.ImageFault for the toolbox, which the volume agent doesn't use.
 	ToolboxFault string
 	// OutdatedPod is the name of a pod that uses the image, although the other cluster has taken it over by force.

@@ -148,6 +148,11 @@ func readRest(ctx context.Context, o *Observation, namesakes []*volume.Volume) {
 			if schedule, err := Schedule(ctx, s.Side); s.keep(err) {
 				s.Schedule = &schedule
 			}
+			if d.There.IsRead {
+				mode, err := HiddenMode(ctx, d.Incoming().Reversed())
+				s.HiddenMode = mode
+				s.keep(err)
+			}
 		} else if s.HasCopy() {
 			readStandby(ctx, d)
 		}

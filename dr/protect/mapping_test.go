@@ -12,6 +12,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/drtest"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
@@ -248,12 +249,50 @@ func TestSettingsReachTheCopyAndUnprotectRemovesTheOptions(t *testing.T) {
 		require.NoError(t, w.East.Pool().SetMetadata(t.Context(), drtest.ImageOf("own"), rbd.MapOptionsKey, "share"))
 		w.Command().Must(drtest.RunProtect)
 		require.Equal(t, "rxbounce,ms_mode=secure,notrim,noshare", w.West.Image("a").MapOptions)
-		require.Equal(t, "notrim,noshare", w.West.Image("own").MapOptions)
+		require.Equal(t, "notrim,noshare,ms_mode=secure", w.West.Image("own").MapOptions)
 		require.True(t, w.West.Image("a").HasLock())
 
 		w.Command().Must(drtest.ToWest)
 		w.Command().Must(drtest.RunUnprotect)
 		require.Empty(t, w.West.Image("a").MapOptions)
 		require.Equal(t, "share", w.West.Image("own").MapOptions)
+	})
+}
+
+func TestProtectedImageFollowsALaterMode(t *testing.T) {
+	for name, follow := range map[string]func(*drtest.Agents){
+		"the agent": (*drtest.Agents).Settle,
+		"protect":   func(a *drtest.Agents) { a.Command().Must(drtest.RunProtect) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+				a := w.WithVolumes("a").StartAgents()
+				a.Await("a", status.Protected)
+				for _, mode := range []string{"ms_mode=prefer-crc", "ms_mode=secure"} {
+					w.Model.Edit(func() { w.Model.East.MapOptions = mode })
+					require.Contains(t, drtest.Encode(w.Command().Status()["a"].Problems), "hide "+mode)
+					follow(a)
+					w.Mirror(w.East, w.West, "a")
+					require.Equal(t, "notrim,noshare,"+mode, w.West.Image("a").MapOptions)
+					a.Await("a", status.Protected)
+				}
+				w.East.Label("a", v1alpha1.ProtectLabel, "false")
+				w.Command().Must(drtest.RunUnprotect)
+				require.Empty(t, w.East.Image("a").MapOptions)
+			})
+		})
+	}
+}
+
+func TestAgentKeepsTheModeWhileANodeIsAway(t *testing.T) {
+	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
+		a := w.WithVolumes("a").StartAgents()
+		a.Await("a", status.Protected)
+		w.RunPod("a")
+		w.SetNodeReady(corev1.ConditionUnknown)
+		w.Model.Edit(func() { w.Model.West.MapOptions = "ms_mode=secure" })
+		a.Settle()
+		require.Equal(t, "notrim,noshare", w.East.Image("a").MapOptions)
+		requireProblem(a, "a", "hide ms_mode=secure")
 	})
 }

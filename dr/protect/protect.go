@@ -36,6 +36,7 @@ import (
 //	                      follows for those volumes.
 //	check                 Nothing.
 //	choose the work       Nothing. It skips the volumes that are mirrored in the other direction.
+//	check the writers     Nothing. It asks before a volume that several nodes have mapped gets the lock.
 //	check the space       Nothing.
 //	restore the PVC       This is the only step for a volume that can't be mirrored in this direction now, but whose
 //	                      PVC was deleted in the second cluster. That PVC exists again.
@@ -109,6 +110,7 @@ func (p protector) steps() []run.Step[*task] {
 		{Name: "retire", All: p.retireReleased, IsIndependent: true},
 		{Name: "check", Each: p.check, IsIndependent: true},
 		{Name: "choose the work", All: p.chooseWork},
+		{Name: "check the writers", All: p.askAboutLocks, When: isMirrored, IsIndependent: true},
 		{Name: "check the space", All: p.checkSpace, When: isMirrored, IsIndependent: true},
 		{Name: "restore the PVC", Each: p.restoreClaim, When: needsOnlyClaim, IsIndependent: true},
 		{Name: "flatten", Each: p.flattenSource, When: isClone, IsIndependent: true},

@@ -24,6 +24,9 @@ func CheckFirstCopy(ctx context.Context, p volume.Pair, underWay []volume.Pair) 
 	if err := errors.Join(p.CheckSameData(), checkMirrorable(ctx, p)); err != nil {
 		return err
 	}
+	if err := checkLockIsHarmless(ctx, p.From); err != nil {
+		return err
+	}
 	if err := checkIndependent(ctx, p.From); err != nil {
 		return err
 	}
@@ -89,6 +92,21 @@ func Maintain(ctx context.Context, r *run.Runner, v *volume.Volume) error {
 		return err
 	}
 	return p.schedule(ctx, t)
+}
+
+// FollowMode gives a primary image the ms_mode that its clusters have got since it was protected. That writes to the
+// image once, so it waits for a round in which all nodes that use the volume are Ready.
+func FollowMode(ctx context.Context, r *run.Runner, p volume.Pair) error {
+	if hidden, err := observe.HiddenMode(ctx, p); err != nil || hidden == "" {
+		return err
+	}
+	switch _, err := observe.CheckNodesReady(ctx, p.From); {
+	case obstacle.IsPending(err):
+		return nil
+	case err != nil:
+		return err
+	}
+	return change.FollowMode(ctx, r, p)
 }
 
 // FollowPeer creates or updates the standby PersistentVolume and PVC, like the last step of the command. The side From

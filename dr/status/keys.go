@@ -39,6 +39,7 @@ var knownKeys = func() []knownKey {
 		{name: v1alpha1.ProtectLabel, place: settings.Label, on: onClaim},
 		{name: v1alpha1.SnapshotIntervalAnnotation, place: settings.Annotation, on: onClaim},
 		{name: v1alpha1.ReplacesAnnotation, place: settings.Annotation, on: onClaim},
+		{name: v1alpha1.AllowLockAnnotation, place: settings.Annotation, on: onVolume},
 	}
 	for _, key := range settings.Keys() {
 		keys = append(keys, knownKey{name: key.Name, place: key.Place, on: onNamespace})

@@ -19,6 +19,10 @@ func checkMapping(v *verdict, d observe.Direction) {
 	if v.add(mapping.Check(s.PV, image, s.Cluster.Name)) {
 		v.add(s.RemapErr)
 	}
+	if s.HiddenMode != "" {
+		v.addRepairable("its image's own map options hide %s, which other volumes now get, so a node may connect "+
+			"without encryption or fail to map it", s.HiddenMode)
+	}
 }
 
 // checkRemapVerified checks that the copy has been verified since its old mappings have ended. checkMapping reports

@@ -77,7 +77,7 @@ func (r Remover) steps() []run.Step[*volume.Volume] {
 		{Name: "check again", All: r.checkAgain},
 		{Name: "delete the points", Each: r.DeletePoints},
 		{Name: "delete the objects", Each: r.DeleteObjects},
-		{Name: "end mirroring", Each: r.EndMirroring},
+		{Name: "end mirroring", Each: r.endMirroringAndAdvise},
 		{Name: "wait for the removal", Each: r.CheckRemoved, NeedsWrites: true, IsIndependent: true},
 		{Name: "delete the copy", Each: r.deleteSpareCopy, IsIndependent: true},
 		{Name: "unmark the PV", Each: r.unmark, IsIndependent: true},

@@ -30,6 +30,8 @@ const (
 	// NameTakenDoubt means that a failback would take the name of a PVC from another volume, which can hold the only
 	// real data.
 	NameTakenDoubt DoubtKind = "name-taken"
+	// SharedDoubt means that several nodes write to a volume, and that the lock which mirroring needs slows them down.
+	SharedDoubt DoubtKind = "shared"
 	// NotIsolatedDoubt means that the application of a rehearsal could connect to the outside from its namespace.
 	NotIsolatedDoubt DoubtKind = "not-isolated"
 )

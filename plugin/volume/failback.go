@@ -36,7 +36,7 @@ func failbackCommand() *cobra.Command {
 	}
 	o.addReleased(cmd)
 	o.addMaxRate(cmd)
-	o.addAccept(cmd, volume.NameTakenDoubt)
+	o.addAccept(cmd, volume.NameTakenDoubt, volume.SharedDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (_ run.Report, err error) {
 		var choices failover.Options

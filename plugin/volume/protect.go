@@ -46,6 +46,7 @@ func protectCommand() *cobra.Command {
 			"mirrored")
 	cmd.Flags().BoolVar(&choices.OnlyProtected, "only-protected", false,
 		"skip the PVCs that haven't been protected before; use this after you have rebuilt the second cluster")
+	o.addAccept(cmd, volume.SharedDoubt)
 	o.CompleteFlag(cmd, "storage-class", cluster.StorageClassNames)
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		choices.Interval = rbd.ParseInterval(interval)
