@@ -3,12 +3,12 @@ package v1alpha1
 // The labels with which admins ask for volumes to be protected. SnapshotIntervalAnnotation on a PVC or a Namespace sets
 // how often they are mirrored.
 const (
-	// ProtectLabel with the value "true" on a PVC asks the volume agent to protect it. On a Namespace, it does so for
-	// every PVC in it, and also implies StandbyLabel. The value "false" says that a PVC doesn't need a copy, or that
-	// the PVCs of a Namespace only do if they ask for one.
+	// ProtectLabel with the value "true" on a Namespace asks the volume agent to protect every PVC in it, and implies
+	// StandbyLabel. On a PVC, it only has that effect if the Namespace has StandbyLabel. The value "false" says that a
+	// PVC doesn't need a copy, or that the PVCs of a Namespace don't.
 	ProtectLabel = "rook-clusterset.io/protect"
 	// StandbyLabel with the value "true" on a Namespace lets the volume agent create the standby PVCs of the other
-	// cluster's volumes in it.
+	// cluster's volumes in it, and protect the PVCs in it that have ProtectLabel.
 	StandbyLabel = "rook-clusterset.io/standby"
 )
 

@@ -87,7 +87,8 @@ func (r *round) workOn(v *agentVolume) status.Work {
 		return status.Work{IsQueued: v.Protection == volume.OtherStorage}
 	case v.Protection == volume.Unprotected && !v.Need.IsRequested && v.To.ImageName != "" && !v.IsMarked():
 		return status.Work{Err: obstacle.Refuse("other PVCs in its namespace are protected, but this one isn't "+
-			"labeled for protection. Give it or its namespace the label %s=true", v1alpha1.ProtectLabel)}
+			"labeled for protection. Give its namespace the label %s=true, or give the PVC that label and its "+
+			"namespace %s=true", v1alpha1.ProtectLabel, v1alpha1.StandbyLabel)}
 	}
 	return status.Work{}
 }

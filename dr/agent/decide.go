@@ -34,11 +34,12 @@ type decision struct {
 }
 
 // isReported returns whether a volume is the agent's business. That is one that we have protected, or one that is
-// required to have a copy. A volume that somebody else mirrors only becomes ours if it asks for protection.
+// required to have a copy. A volume that somebody else mirrors only becomes ours if it asks for protection, and
+// its namespace allows that.
 func isReported(v *volume.Volume) bool {
 	switch {
 	case v.From.Image.IsMirrored() && v.Protection == volume.Protected:
-		isRequestedHere := v.From.Image.IsPrimary() && v.Need.IsRequested
+		isRequestedHere := v.From.Image.IsPrimary() && v.Need.IsRequested && v.Need.LabelErr == nil
 		isAnnouncedByPeer := !v.From.Image.IsPrimary() && v.To.PV != nil
 		return v.From.IsMarked() || isRequestedHere || isAnnouncedByPeer
 	case v.From.IsMarked():

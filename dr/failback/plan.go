@@ -102,7 +102,8 @@ func showsTakeover(s *volume.Side) bool {
 // canGetFirstCopy returns whether the survivor has a PVC that isn't mirrored, although it should and could be. The
 // failover warns about the other PVCs without a copy, and asks before it leaves them behind.
 func canGetFirstCopy(v *volume.Volume) bool {
-	if v.Protection != volume.Unprotected || !v.LacksCopy() || !v.From.HasClaim() {
+	isKeptLocal := v.Need.IsKeptLocal && !v.IsMarked()
+	if v.Protection != volume.Unprotected || !v.LacksCopy() || !v.From.HasClaim() || isKeptLocal {
 		return false
 	}
 	_, unsupported := volume.Locate(v.From.PV)

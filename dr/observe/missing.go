@@ -24,11 +24,15 @@ import (
 func readNeed(
 	ctx context.Context, i *volume.Inventory, claim *corev1.PersistentVolumeClaim, protected sets.Set[string],
 ) volume.Need {
-	namespace, _ := i.Namespace(ctx, claim.Namespace)
+	namespace, namespaceErr := i.Namespace(ctx, claim.Namespace)
 	counts := !pvc.IsExcused(claim, namespace)
 	need := volume.Need{
 		IsRequested: pvc.IsRequested(claim, namespace), LabelErr: pvc.CheckLabels(claim, namespace),
 		Counts: counts, HasProtectedNeighbor: counts && protected.Has(claim.Namespace),
+		IsKeptLocal: pvc.HasOptedOut(namespace),
+	}
+	if need.LabelErr == nil && namespaceErr == nil {
+		need.LabelErr = pvc.CheckAllowed(claim, namespace)
 	}
 	if !counts {
 		return need

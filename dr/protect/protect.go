@@ -192,7 +192,8 @@ func (p protector) findTasks(ctx context.Context, from, to *volume.Inventory) ([
 
 // isInExcusedNamespace returns whether the command only protects the volume if the user has selected its namespace.
 func isInExcusedNamespace(v *volume.Volume) bool {
-	return v.Protection == volume.Unprotected && !v.LacksCopy()
+	isKeptLocal := v.Need.IsKeptLocal && !v.IsMarked()
+	return v.Protection == volume.Unprotected && (isKeptLocal || !v.LacksCopy())
 }
 
 // planObjects builds the objects that the second cluster lacks, without writing them.

@@ -26,6 +26,41 @@ func AcceptsStandby(namespace *corev1.Namespace) bool {
 	return namespace.Labels[v1alpha1.ProtectLabel] == "true" || namespace.Labels[v1alpha1.StandbyLabel] == "true"
 }
 
+// HasOptedOut returns whether an admin has said that the data of a namespace stays in its cluster. The keys of a PVC
+// can't overrule that.
+func HasOptedOut(namespace *corev1.Namespace) bool {
+	return namespace.Labels[v1alpha1.ProtectLabel] == "false" && !AcceptsStandby(namespace)
+}
+
+// CheckAllowed returns a refusal for a PVC that asks for protection in a namespace which no admin has labeled for that.
+// Whoever may create a PVC can label it, but only an admin decides which data leaves the cluster.
+func CheckAllowed(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) error {
+	switch {
+	case !AsksForProtection(claim, namespace) || AcceptsStandby(namespace):
+		return nil
+	case HasOptedOut(namespace):
+		return obstacle.Refuse("the PVC has the label %[1]s=true, but its namespace has %[1]s=false, so its data "+
+			"stays in its cluster. Remove the label from the PVC, or ask an admin to give namespace %[2]s the label "+
+			"%[3]s=true, which lets single PVCs ask for a copy", v1alpha1.ProtectLabel, claim.Namespace,
+			v1alpha1.StandbyLabel)
+	}
+	return obstacle.Refuse("the PVC has the label %[1]s=true, but the volume agent only mirrors it if its namespace "+
+		"allows that. Ask an admin to give namespace %[2]s the label %[3]s=true, or %[1]s=true to protect all of its "+
+		"PVCs", v1alpha1.ProtectLabel, claim.Namespace, v1alpha1.StandbyLabel)
+}
+
+// AskedInterval returns the value of SnapshotIntervalAnnotation that applies to a PVC, or "", and says for a message
+// which object has it. The PVC's value takes precedence, unless the namespace has one and has opted out.
+func AskedInterval(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) (text, owner string) {
+	own := claim.Annotations[v1alpha1.SnapshotIntervalAnnotation]
+	inherited := namespace.Annotations[v1alpha1.SnapshotIntervalAnnotation]
+	isOverruled := inherited != "" && HasOptedOut(namespace)
+	if own == "" || isOverruled {
+		return inherited, "its namespace"
+	}
+	return own, "its PVC"
+}
+
 // CheckLabels returns a refusal if the PVC or its namespace has a ProtectLabel that is neither true nor false.
 func CheckLabels(claim *corev1.PersistentVolumeClaim, namespace *corev1.Namespace) error {
 	check := func(owner string, labels map[string]string) error {

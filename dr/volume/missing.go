@@ -34,9 +34,11 @@ func ProtectedClaims(clusters ...*Inventory) (sets.Set[types.NamespacedName], se
 
 // Need is the reasons for and against a copy of a PVC.
 type Need struct {
-	// IsRequested is the result of pvc.IsRequested, and LabelErr that of pvc.CheckLabels.
+	// IsRequested is the result of pvc.IsRequested, and LabelErr that of pvc.CheckLabels or pvc.CheckAllowed.
 	IsRequested bool
 	LabelErr    error
+	// IsKeptLocal is the result of pvc.HasOptedOut. Such a PVC only gets a copy if an admin selects it in a command.
+	IsKeptLocal bool
 	// Counts is true for each PVC except those for which pvc.IsExcused is. HasProtectedNeighbor is true if it counts,
 	// and its namespace has protected PVCs.
 	Counts, HasProtectedNeighbor bool

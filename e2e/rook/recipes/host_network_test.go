@@ -102,7 +102,7 @@ kubectl --context west apply -f late.yaml -f claim.yaml`)
 		t.Run("kubectl --context east get pvc data -o jsonpath={.spec.resources.requests.storage}"))
 }
 
-// protectWithAgent installs nothing but the agents. The PVC has the label, and west's namespace only accepts standbys.
+// protectWithAgent installs nothing but the agents. The PVC has the label, and both namespaces only allow that.
 func (p *recipe) protectWithAgent(ctx context.Context, st rig.T) {
 	t := p.Terminal(ctx, st)
 	p.startAgents(t)

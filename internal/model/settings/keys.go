@@ -145,14 +145,14 @@ var keys = []Key{
 	{
 		Name: v1alpha1.ProtectLabel, Place: Label, Values: boolean,
 		Meaning: "With `true` on an application's namespace, the volume agent protects its PVCs, and may create " +
-			"standby PVCs in it. With `false`, its PVCs don't need a copy, unless they have the label " +
-			"`true` themselves.",
+			"standby PVCs in it. With `false`, its PVCs don't need a copy.",
 		read: notForTheManager,
 	},
 	{
 		Name: v1alpha1.StandbyLabel, Place: Label, Values: boolean,
-		Meaning: "With `true` on an application's namespace, the volume agent may create standby PVCs in it.",
-		read:    notForTheManager,
+		Meaning: "With `true` on an application's namespace, the volume agent may create standby PVCs in it, " +
+			"and protects those of its PVCs that have the `protect` label.",
+		read: notForTheManager,
 	},
 	{
 		Name: v1alpha1.CIDRAnnotation, Place: Annotation,
