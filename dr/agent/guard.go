@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -11,13 +12,18 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 )
 
 // The agent lists the PVCs of its standby copies in a StandbyClaims object. An admission policy refuses to create one
 // of those PVCs unless it names a PersistentVolume, so a tool that deletes a standby PVC can't replace it with an empty
 // one. The next round or a failover creates the PVC again, and the tool adopts it.
 
-// standbyClaims returns the value of StandbyClaims.Volumes.
+// maxStandbyClaimsBytes keeps the object below the 1.5 MiB that etcd accepts.
+const maxStandbyClaimsBytes = 1 << 20
+
+// standbyClaims returns the value of StandbyClaims.Volumes. A volume for which there is no room becomes a problem,
+// because the list lacks it.
 func (r *round) standbyClaims(ctx context.Context) map[string]string {
 	claims := map[string]string{}
 	for _, v := range r.volumes {
@@ -31,6 +37,16 @@ func (r *round) standbyClaims(ctx context.Context) map[string]string {
 		if claims[key] == "" || v.Release == nil {
 			claims[key] = v.VolumeName()
 		}
+	}
+	var entries []records.Entry
+	for key, name := range claims {
+		namespace, _, _ := strings.Cut(key, "/")
+		// The API server repeats each key in the managedFields.
+		bytes := len(pvc.Encode([]string{key, name, "f:" + key}))
+		entries = append(entries, records.Entry{Namespace: namespace, Key: key, Bytes: bytes})
+	}
+	for _, e := range records.Surplus(entries, maxStandbyClaimsBytes, maxStandbyClaimsBytes) {
+		delete(claims, e.Key)
 	}
 	return claims
 }

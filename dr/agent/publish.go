@@ -50,11 +50,17 @@ func (r *round) writeRecords(ctx context.Context, pool *observe.Pool) error {
 		return nil //nolint:nilerr // The round has already reported that it couldn't read the pool.
 	}
 	s := pool.Local
+	for object, abridged := range pool.Oversized {
+		r.Print("shorten the records in object " + object + " of pool " + s.PoolName + ", which are too large")
+		if err := records.Abridge(ctx, s, object, abridged); err != nil {
+			return err
+		}
+	}
 	if err := records.UpdateOmap(ctx, s, records.Images.Object, pool.Records, r.ownRecords(pool)); err != nil {
 		return err
 	}
 	// The heartbeat comes last, so that the peer doesn't take the records from before an outage for current ones.
-	if err := records.Heartbeats.Put(ctx, s, "", pool.Heartbeat); err != nil {
+	if err := records.Heartbeats.Put(ctx, s, "", pool.Heartbeat.Limited()); err != nil {
 		return s.Cluster.Unreadable("write the heartbeat to pool "+s.PoolName, err)
 	}
 	if pool.PeerErr != nil {
@@ -64,7 +70,7 @@ func (r *round) writeRecords(ctx context.Context, pool *observe.Pool) error {
 	var err error
 	if pool.IsPeerAgentAlive(r.now) {
 		err = records.UpdateOmap(ctx, s, records.PeerImages.Object, records.AboutVolumes(pool.CachedPeerRecords),
-			records.AboutVolumes(pool.PeerRecords))
+			records.Fit(records.AboutVolumes(pool.PeerRecords)))
 	}
 	return errors.Join(err,
 		records.UpdateOmap(ctx, s, records.Verifications.Object, pool.Verifications, r.newestVerifications(pool)))
@@ -78,7 +84,7 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 			wanted[key] = pool.Records[key]
 		} else if err := pool.Rejected[name]; err != nil {
 			records.Images.Set(wanted, name,
-				records.Image{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()})
+				records.Image{GlobalID: entry.Image.Mirroring.GlobalID, Problem: err.Error()}.Limited())
 		}
 	}
 	var missing []records.ImageClaim
@@ -88,7 +94,7 @@ func (r *round) ownRecords(pool *observe.Pool) records.Omap {
 	for _, v := range r.volumes {
 		hasLostCopy := v.From.HasPV() && v.seen.Sites[0].IsRead && v.seen.Directions()[0].AwaitsCopy()
 		if isMirrored := v.role != NoRole || hasLostCopy; isMirrored && v.pool == pool {
-			records.Images.Set(wanted, v.From.ImageName, v.record())
+			records.Images.Set(wanted, v.From.ImageName, v.record().Limited())
 		}
 		if v.From.HasClaim() && v.isMissingInPeer() {
 			claim := observe.MissingClaim(v.From, v.Need)

@@ -17,7 +17,9 @@ func (s *ModelSite) wholeOmap(object string) (map[string]string, error) {
 		size += len(key) + len(value)
 	}
 	if size > maxOmap {
-		return nil, fmt.Errorf("object %s has more than %d bytes of records", object, maxOmap)
+		return nil, rbd.Error{
+			Message: fmt.Sprintf("object %s has more than %d bytes of records", object, maxOmap), Number: rbd.TooLarge,
+		}
 	}
 	return s.Omaps[object], nil
 }

@@ -36,6 +36,7 @@ func (f *forcedFailover) readLostClaims(ctx context.Context, survivor *volume.In
 		images.Insert(claim.Image)
 	}
 	images.Delete(volume.Location{})
+	unlisted := map[string]int{}
 	for _, pool := range survivor.Pools() {
 		if info, _ := observe.PoolInfo(ctx, pool); !info.IsMirrored() {
 			continue
@@ -44,6 +45,7 @@ func (f *forcedFailover) readLostClaims(ctx context.Context, survivor *volume.In
 		if err != nil {
 			f.Warn("it is unknown whether %s had PVCs without a copy: %v", f.lost.Name, err)
 		}
+		maps.Copy(unlisted, records.UnlistedClaimsIn(learned))
 		for _, claim := range describedClaims(learned, pool.PoolName) {
 			key := client.ObjectKeyFromObject(claim)
 			// Each pool has the same list, but only describes its own images.
@@ -52,6 +54,12 @@ func (f *forcedFailover) readLostClaims(ctx context.Context, survivor *volume.In
 			if isNews && f.lost.Claims[key] == nil && !images.Has(claim.Image) {
 				recorded[key] = claim
 			}
+		}
+	}
+	for _, namespace := range slices.Sorted(maps.Keys(unlisted)) {
+		if isSelected := f.Namespace == "" || f.Namespace == namespace; isSelected && f.lost.Claims == nil {
+			f.Warn("namespace %s in %s had %d further PVCs without a standby, which were too many to record by name",
+				namespace, f.lost.Name, unlisted[namespace])
 		}
 	}
 	return slices.AppendSeq(claims, maps.Values(recorded))
@@ -129,7 +137,7 @@ func (f *forcedFailover) accountFor(
 		key, v := client.ObjectKeyFromObject(claim), selected[claim.Image.Spec()]
 		// A record without an image can be older than the protection.
 		mayBeProtected := claim.Image == volume.Location{} && f.lost.Claims[key] == nil && inUse.Has(key)
-		if isFound := v != nil && v.Key == key; isFound || mayBeProtected || !f.Selects(claim.PersistentVolumeClaim) {
+		if isFound := v != nil && v.Key == key; isFound || mayBeProtected || !claim.MayBeIn(f.Selection) {
 			continue
 		}
 		taken.Insert(key)

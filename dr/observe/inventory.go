@@ -29,5 +29,11 @@ func Once[T any](s *volume.Side, question string, ask func() (T, error)) (T, err
 
 // Omap returns the entries of one of the objects of package records in the side's pool. It only reads them once.
 func Omap(ctx context.Context, s *volume.Side, object string) (records.Omap, error) {
-	return Once(s, object+" of "+s.PoolName, func() (records.Omap, error) { return records.ReadOmap(ctx, s, object) })
+	found, err := readObject(ctx, s, object)
+	return found.Entries, err
+}
+
+func readObject(ctx context.Context, s *volume.Side, object string) (records.Object, error) {
+	return Once(s, object+" of "+s.PoolName,
+		func() (records.Object, error) { return records.ReadObject(ctx, s, object) })
 }

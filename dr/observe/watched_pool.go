@@ -41,6 +41,8 @@ type Pool struct {
 	Records, CachedPeerRecords records.Omap
 	// PeerRecords are what the peer publishes now, or the cached ones if the peer doesn't answer.
 	PeerRecords records.Omap
+	// Oversized has the abridged entries of each local object that is too large, by the name of that object.
+	Oversized map[string]records.Omap
 	// Verifications has the local omap of records.Verifications.
 	Verifications, peerVerifications records.Omap
 	// Rejected says why a record of the peer can't be used, by the name of its image.
@@ -71,10 +73,10 @@ func (p *Pool) isPeerAgentSilent(now, heartbeat time.Time) bool {
 
 func (p *Pool) readLocal(ctx context.Context) error {
 	var err error
-	if p.Records, err = Omap(ctx, p.Local, records.Images.Object); err != nil {
+	if p.Records, err = p.readRecords(ctx, records.Images.Object); err != nil {
 		return err
 	}
-	if p.CachedPeerRecords, err = Omap(ctx, p.Local, records.PeerImages.Object); err != nil {
+	if p.CachedPeerRecords, err = p.readRecords(ctx, records.PeerImages.Object); err != nil {
 		return err
 	}
 	p.PeerRecords = p.CachedPeerRecords
@@ -84,6 +86,14 @@ func (p *Pool) readLocal(ctx context.Context) error {
 	// This object has the records.Remaps. In this order, an image whose settings have just changed has its record.
 	p.Verifications, err = Omap(ctx, p.Local, records.Verifications.Object)
 	return err
+}
+
+func (p *Pool) readRecords(ctx context.Context, object string) (records.Omap, error) {
+	found, err := readObject(ctx, p.Local, object)
+	if found.IsAbridged {
+		p.Oversized[object] = found.Entries
+	}
+	return found.Entries, err
 }
 
 func (p *Pool) readPeer(ctx context.Context, now time.Time) error {

@@ -57,7 +57,7 @@ func (w *Watcher) Read(ctx context.Context, local, peer *volume.Inventory) (*Rea
 		}
 		at := volume.Location{RookNamespace: w.Namespace, PoolName: name}
 		pool := &Pool{
-			poolMemory: w.memories[name], Rejected: map[string]error{},
+			poolMemory: w.memories[name], Rejected: map[string]error{}, Oversized: map[string]records.Omap{},
 			Local: &volume.Side{Cluster: local, Location: at}, Peer: &volume.Side{Cluster: peer, Location: at},
 		}
 		if pool.Err = pool.readLocal(ctx); pool.Err == nil {

@@ -43,7 +43,8 @@ func hasAnyPrefix(text string, prefixes []string) bool {
 // whose spec differs from the existing PVC.
 //
 // Owner references are left out, because the owners have different UIDs in another cluster, where the garbage collector
-// would delete the PVC. The labels and annotations with which Flux and Argo CD track the PVC are left out too.
+// would delete the PVC. The labels and annotations with which Flux and Argo CD track the PVC are left out too, as
+// are those beyond maxMetadataBytes.
 func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
 	kept := portableLabels(claim)
 	claim = claim.DeepCopy()
@@ -56,6 +57,7 @@ func portableClaim(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume
 		// This annotation makes KubeVirt's importer adopt the PVC instead of rejecting it.
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, "cdi.kubevirt.io/storage.populatedFor", owner.Name)
 	}
+	trimMetadata(kept, claim.Annotations)
 	return &corev1.PersistentVolumeClaim{
 		Namespace: claim.Namespace, Name: claim.Name, Labels: kept, Annotations: claim.Annotations,
 		Spec: claim.Spec,

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
+	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 )
@@ -44,7 +45,9 @@ func isHarmless(owner metav1.OwnerReference) bool {
 	return onlyMounts(owner) || owner.Kind == dataVolumeKind
 }
 
-func describeOwner(owner metav1.OwnerReference) string { return owner.Kind + " " + owner.Name }
+func describeOwner(owner metav1.OwnerReference) string {
+	return reason.Shorten(owner.Kind+" "+owner.Name, maxOwnerBytes)
+}
 
 // operatorOf returns an owner of the PVC that isn't known to be harmless, such as "Cluster db", or "" if there is none.
 // It prefers the controller.

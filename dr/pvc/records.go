@@ -32,7 +32,12 @@ func recordOf(claim *corev1.PersistentVolumeClaim, s Size) claimRecord {
 	claim = portableClaim(claim)
 	claim.Spec.VolumeName = ""
 	SetRequest(claim, s.request)
-	return claimRecord{claim.Namespace, claim.Name, claim.Labels, claim.Annotations, &claim.Spec, s.capacity}
+	record := claimRecord{claim.Namespace, claim.Name, claim.Labels, claim.Annotations, &claim.Spec, s.capacity}
+	if len(Encode(record.Spec)) > maxSpecBytes {
+		// FormerClaim then takes the spec from the PersistentVolume.
+		record.Spec = nil
+	}
+	return record
 }
 
 // claimRecordOf parses the ClaimAnnotation of a PersistentVolume.
@@ -50,6 +55,7 @@ func (v *Volume) Encode() string {
 		Spec: *pv.Spec.DeepCopy(),
 	}
 	record.Spec.ClaimRef = ReferenceTo(FormerClaim(pv))
+	record.Spec.AccessModes = withoutRepeats(pv.Spec.AccessModes)
 	for _, key := range []string{
 		v1alpha1.SnapshotIntervalAnnotation, v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation,
 	} {

@@ -142,7 +142,7 @@ func (p Pool) Omap(ctx context.Context, object string, keys ...string) (map[stri
 }
 
 // WholeOmap returns all keys and values in the omap of a RADOS object, or an empty map if the object doesn't exist. It
-// fails if the keys and values exceed 32 MiB.
+// fails with TooLarge if the keys and values exceed 32 MiB.
 func (p Pool) WholeOmap(ctx context.Context, object string) (map[string]string, error) {
 	return ask[map[string]string](ctx, p, "whole_omap", object)
 }

@@ -45,6 +45,7 @@ const (
 	NotFound    = 2
 	Rejected    = 13
 	Busy        = 16
+	TooLarge    = 27
 	PoolFull    = 28
 	ReadOnly    = 30
 	Unsupported = 95

@@ -7,12 +7,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
 // Claim stands for a PVC for which the other cluster isn't known to have a standby of the same name.
 type Claim struct {
-	Labels map[string]string `json:"labels,omitempty"`
+	// Labels is empty and LacksLabels is true if the PVC has too many.
+	Labels      map[string]string `json:"labels,omitempty"`
+	LacksLabels bool              `json:"lacksLabels,omitempty"`
 	// Image is POOL/NAME. It is empty for other storage, and in the records of format 2.
 	Image string `json:"image,omitempty"`
 	// Refusal says why the volume agent doesn't protect the PVC, although it asks for that.
@@ -21,7 +24,12 @@ type Claim struct {
 	Needs SpaceNeed `json:"needs,omitzero"`
 	// ManagedBy is the object through which another tool mirrors the PVC, such as "VolumeReplication db".
 	ManagedBy string `json:"managedBy,omitempty"`
+	// Unlisted is the only field of the record with unlistedName. It counts the namespace's PVCs that have no record.
+	Unlisted int `json:"unlisted,omitempty"`
 }
+
+// unlistedName isn't a valid name of a PVC.
+const unlistedName = "*"
 
 // SpaceNeed is the free space that a first copy needs in a data pool of the receiving cluster.
 type SpaceNeed struct {
@@ -39,6 +47,16 @@ type ImageClaim struct {
 	Needs   SpaceNeed
 	// ManagedBy can come from the peer, so it can't be trusted.
 	ManagedBy string
+	// LacksLabels is as in Claim.
+	LacksLabels bool
+}
+
+// MayBeIn returns whether the PVC is a part of the selection, or could be if its labels were known.
+func (c ImageClaim) MayBeIn(selection pvc.Selection) bool {
+	if c.LacksLabels {
+		selection.Labels = nil
+	}
+	return selection.Selects(c.PersistentVolumeClaim)
 }
 
 // ClaimOf returns the PVC of a side, with its image.
@@ -56,15 +74,27 @@ func MissingClaimsIn(stored Omap) []ImageClaim {
 				PersistentVolumeClaim: &corev1.PersistentVolumeClaim{
 					Namespace: namespace, Name: name, Labels: record.Labels,
 				},
-				Image: volume.ParseSpec(record.Image), ManagedBy: record.ManagedBy,
+				Image: volume.ParseSpec(record.Image), ManagedBy: record.ManagedBy, LacksLabels: record.LacksLabels,
 			})
 		}
 	}
 	return claims
 }
 
+// UnlistedClaimsIn returns by namespace how many PVCs MissingClaimsIn lacks, because there was no room for them.
+func UnlistedClaimsIn(stored Omap) map[string]int {
+	counts := map[string]int{}
+	for key, record := range MissingClaims.All(stored) {
+		namespace, isCount := strings.CutSuffix(key, "/"+unlistedName)
+		if isCount && record.Unlisted > 0 && len(validation.IsDNS1123Label(namespace)) == 0 {
+			counts[namespace] = record.Unlisted
+		}
+	}
+	return counts
+}
+
 // WithMissingClaims returns a copy of an omap in which claims replace the PVCs that are listed as having no copy. It
-// only replaces those of one namespace, unless namespace is empty.
+// only replaces those of one namespace, unless namespace is empty. The result is within the limits of Fit.
 func WithMissingClaims(stored Omap, namespace string, claims []ImageClaim) Omap {
 	prefix := MissingClaims.Prefix
 	if namespace != "" {
@@ -78,7 +108,7 @@ func WithMissingClaims(stored Omap, namespace string, claims []ImageClaim) Omap 
 		if claim.Image.ImageName != "" {
 			record.Image = claim.Image.Spec()
 		}
-		MissingClaims.Set(changed, claim.Namespace+"/"+claim.Name, record)
+		MissingClaims.Set(changed, claim.Namespace+"/"+claim.Name, record.limited())
 	}
-	return changed
+	return Fit(changed)
 }

@@ -54,7 +54,7 @@ var volumeChecks = []func(*verdict){
 // publishes their result for the other agent.
 var siteChecks = []func(*verdict, observe.Direction){
 	checkUnmanaged, checkNotShadowed, checkObjects, checkPrimary, checkStandby, checkDeleteDelay, checkGuard,
-	checkEncryption, checkAgentImage, checkToolbox, checkMapping, checkPoints,
+	checkEncryption, checkAgentImage, checkToolbox, checkMapping, checkPoints, checkMetadataSize,
 }
 
 // verdict is a Status while the checks add to it.

@@ -96,6 +96,12 @@ func checkNotShadowed(v *verdict, d observe.Direction) {
 	}
 }
 
+func checkMetadataSize(v *verdict, d observe.Direction) {
+	if d.Here.Image.IsPrimary() {
+		v.add(d.Here.CheckMetadataSize())
+	}
+}
+
 // checkObjects checks the PersistentVolume and the PVC in a cluster.
 func checkObjects(v *verdict, d observe.Direction) {
 	s, cluster := d.Here, d.Here.Cluster.Name

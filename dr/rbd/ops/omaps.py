@@ -2,6 +2,7 @@
 
 Ceph, its CSI driver and rook-clusterset all keep their records about images in omaps.
 """
+import errno
 from collections import deque
 from collections.abc import Iterator
 
@@ -13,6 +14,8 @@ from ops.execution import Failure
 MAX_OMAP = 32 << 20
 # This limits one answer of omap_part.
 MAX_PART = 4 << 20
+# This limits the number of keys in one answer of an OSD.
+MAX_PAGE = 256
 # This is LIBRADOS_OPERATION_FULL_FORCE, which the bindings lack.
 FULL_FORCE = 128
 
@@ -27,10 +30,16 @@ def omap(pool, name, keys):
         return {key: (value or b"").decode(errors="replace") for key, value in entries}
 
 
-def read_page(pool: rados.Ioctx, name: str, after: str, prefix: str) -> list[tuple[str, bytes]]:
-    """Returns the next few keys that have a prefix, with their values. The OSD limits the size of an answer."""
+def read_page(pool: rados.Ioctx, name: str, after: str, prefix: str,
+              previous: list[tuple[str, bytes]]) -> list[tuple[str, bytes]]:
+    """Returns the next few keys that have a prefix, with their values.
+
+    An OSD sends up to 1 GiB in one answer, so this asks for fewer keys if the previous page has had large values.
+    """
+    largest = max((len(value) for _, value in previous), default=0)
+    count = max(1, min(MAX_PAGE, MAX_PART // (largest + 1)))
     with rados.ReadOpCtx() as operation:
-        entries, _ = pool.get_omap_vals(operation, after, prefix, 256)
+        entries, _ = pool.get_omap_vals(operation, after, prefix, count)
         try:
             pool.operate_read_op(operation, name)
         except rados.ObjectNotFound:
@@ -40,8 +49,8 @@ def read_page(pool: rados.Ioctx, name: str, after: str, prefix: str) -> list[tup
 
 def omap_entries(pool, name, prefix):
     """Yields the keys that have a prefix, with their values."""
-    after = ""
-    while page := read_page(pool, name, after, prefix):
+    after, page = "", []
+    while page := read_page(pool, name, after, prefix, page):
         yield from page
         after = page[-1][0]
 
@@ -52,8 +61,8 @@ def entries_below(pool: rados.Ioctx, name: str, prefixes: list[str], after: str 
     A page serves all prefixes that it reaches, and the next one skips to the first prefix that is left. So neither many
     prefixes nor many other keys take many reads.
     """
-    pending = deque(sorted(prefixes))
-    while pending and (page := read_page(pool, name, max(after, pending[0]), "")):
+    pending, page = deque(sorted(prefixes)), []
+    while pending and (page := read_page(pool, name, max(after, pending[0]), "", page)):
         for key, value in page:
             while pending and key > pending[0] and not key.startswith(pending[0]):
                 pending.popleft()
@@ -78,7 +87,7 @@ def whole_omap(pool, name):
     for key, value in omap_entries(pool, name, ""):
         size += len(key) + len(value)
         if size > MAX_OMAP:
-            raise Failure("object {} has more than {} bytes of records".format(name, MAX_OMAP))
+            raise Failure("object {} has more than {} bytes of records".format(name, MAX_OMAP), errno.EFBIG)
         found[key] = value.decode(errors="replace")
     return found
 
