@@ -125,6 +125,9 @@ const (
 	// SetAsideAnnotation on a PersistentVolume says that a failback has given the name of its PVC to another volume.
 	// volume prune only deletes such a volume if it is named.
 	SetAsideAnnotation = "rook-clusterset.io/set-aside"
+	// FoundEmptyAnnotation on a PersistentVolume says that a failover has found it empty, and gives the name of its PVC
+	// to the PersistentVolume in the value. The failover removes it when the volume is still empty without its PVC.
+	FoundEmptyAnnotation = "rook-clusterset.io/found-empty"
 	// ReplacesAnnotation on a new PVC names a protected PersistentVolume whose place that PVC takes on purpose. Only
 	// admins set it.
 	ReplacesAnnotation = "rook-clusterset.io/replaces"

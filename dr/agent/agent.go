@@ -77,6 +77,8 @@ type Agent struct {
 	keeper         points.Keeper
 	preflight      preflight
 	firstCopies    firstCopies
+	// waitingSince says by POOL/NAME when a round first saw that a volume needs its first copy.
+	waitingSince map[string]time.Time
 
 	// restoring has POOL/NAME for each volume that a restore had locked in the last round.
 	restoring    []string

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -47,6 +48,13 @@ func isInFirstCopy(p volume.Pair, now time.Time) bool {
 // startFirstCopies protects the PVCs that the round has chosen, as long as only a few first copies are under way.
 func (r *round) startFirstCopies(ctx context.Context) {
 	maps.DeleteFunc(r.refusals, func(_ string, earlier refusal) bool { return r.now.Sub(earlier.at) > time.Hour })
+	stillWaiting := map[string]time.Time{}
+	for _, v := range r.volumes {
+		if v.action == startFirstCopy {
+			stillWaiting[v.ImageSpec()] = cmp.Or(r.waitingSince[v.ImageSpec()], r.now)
+		}
+	}
+	r.waitingSince = stillWaiting
 	// The first copies of other tools load the link too.
 	var underWay []volume.Pair
 	for _, v := range r.reading.Volumes {
@@ -64,6 +72,12 @@ func (r *round) startFirstCopies(ctx context.Context) {
 			continue
 		}
 		if len(underWay) >= r.MaxFirstCopies || r.now.Sub(r.refusals[spec].at) < retryDelay {
+			continue
+		}
+		if err := r.checkWorthMirroring(ctx, v); err != nil {
+			if !obstacle.IsPending(err) {
+				r.work[spec] = status.Work{Err: err}
+			}
 			continue
 		}
 		delete(r.refusals, spec)

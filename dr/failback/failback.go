@@ -118,7 +118,7 @@ func (f *failback) freeNames(ctx context.Context) bool {
 		}
 		f.plan, isPlanned = p, true
 		r.Volumes = volume.Filter(p.volumes, func(v *volume.Volume) bool { return p.needOf(v) != nothing })
-		conflicts, err := p.findConflicts(ctx)
+		conflicts, err := p.findConflicts(ctx, r)
 		if err == nil && len(conflicts) > 0 {
 			f.isPrepared = true
 			setAside(ctx, r, conflicts)
@@ -143,7 +143,8 @@ func (f *failback) protect(ctx context.Context) bool {
 		return hasName && f.plan.leavesSurvivor(v)
 	}
 	f.isPrepared = true
-	return f.holdFailed(protect.Run(ctx, f.prelude(isConcerned), f.survivor, f.returned, protect.Options{}))
+	choices := protect.Options{PrecedesFailover: true}
+	return f.holdFailed(protect.Run(ctx, f.prelude(isConcerned), f.survivor, f.returned, choices))
 }
 
 // holdFailed keeps the namespace of each volume that a prelude has failed for in the survivor. It returns whether the

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
+	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
@@ -36,8 +37,9 @@ type conflict struct {
 }
 
 // findConflicts leaves out a volume that is primary in the survivor. The application has deleted its PVC there, and
-// the returned cluster only has its standby, which loses the PVC like that of any released volume.
-func (p *plan) findConflicts(ctx context.Context) ([]*conflict, error) {
+// the returned cluster only has its standby, which loses the PVC like that of any released volume. It also
+// leaves out an empty volume, whose PVC the failover takes.
+func (p *plan) findConflicts(ctx context.Context, r *run.Runner) ([]*conflict, error) {
 	holders := map[types.NamespacedName]*volume.Volume{}
 	for _, v := range slices.Concat(p.volumes, p.others) {
 		if s := v.To; s.HasPV() && s.HasClaim() && s.Claim.Spec.VolumeName == s.PV.Name {
@@ -53,6 +55,9 @@ func (p *plan) findConflicts(ctx context.Context) ([]*conflict, error) {
 		from, to := *holder.From, *holder.To
 		from.Owner, to.Owner = v, v
 		c := &conflict{Volume: v, other: volume.Pair{From: &from, To: &to}, isMirrored: volume.IsProtected(holder)}
+		if !c.isMirrored && rebind.CheckEmpty(ctx, r, &to) == nil {
+			continue
+		}
 		if c.hasStandby() {
 			if err := observe.ReadImage(ctx, &from); err != nil {
 				return nil, volume.FailureOf(v, err)

@@ -72,7 +72,8 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		want := w.WithProtected("logs", "data").East.Read("logs")
 		w.West.DeleteClaim("logs")
-		w.West.Provision("logs", "new-and-empty")
+		w.West.Provision("logs", "new")
+		w.West.Write("new", "of the new volume")
 		advice := "logs: a new PVC in west shadows the mirrored volume, PersistentVolume " + drtest.VolumeNamed(
 			"logs",
 		).Name
@@ -83,7 +84,7 @@ func TestCopyWhosePVCWasCreatedAgain(t *testing.T) {
 		w.Disaster()
 		require.ErrorContains(t, drtest.ForceWest(w.Command()), advice)
 		require.True(t, w.West.IsMountable("logs"), "only a promotion keeps the next peer from deleting it")
-		require.Equal(t, drtest.VolumeNamed("new-and-empty").Name,
+		require.Equal(t, drtest.VolumeNamed("new").Name,
 			drtest.Get(w.West, drtest.ClaimNamed("logs")).Spec.VolumeName)
 
 		w.West.Remove(drtest.ClaimNamed("logs"))

@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/journal"
 	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
@@ -82,6 +83,9 @@ func (f *forcedFailover) steps() []run.Step[*promotion] {
 
 		// From here on, each volume goes at its own pace.
 		{Name: "deliver", Each: f.deliver, IsSlow: isSlow, IsIndependent: true},
+
+		// rebind.go: after a kill, the PVC still has its empty volume, or is gone and the right volume waits for it.
+		{Name: "rebind", Each: f.rebind, When: (*promotion).needsRebind, IsIndependent: true},
 
 		// forced_finish.go prints "primary in CLUSTER". After a kill, pods can mount the right data, but without a
 		// schedule their writes would never be mirrored back.
@@ -191,6 +195,9 @@ type promotion struct {
 	isSlow bool
 	// stuckAt is the time from which the promotion counts as stuck. It is zero before the first attempt.
 	stuckAt time.Time
+	// replacement is nil unless an empty volume has, or has had, the PVC. rebindBy is when the wait for it ends.
+	replacement *rebind.Replacement
+	rebindBy    time.Time
 	// claimErr says why no pod can get the volume through its PVC, usableErr why no pod can mount it, and volumeErr why
 	// its PersistentVolume couldn't be written. The last step reports them.
 	claimErr, usableErr, volumeErr error

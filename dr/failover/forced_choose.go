@@ -9,6 +9,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
 	"github.com/rook-clusterset/rook-clusterset/dr/state"
 	"github.com/rook-clusterset/rook-clusterset/dr/toolbox"
@@ -51,7 +52,8 @@ func (t *promotion) readPeer(ctx context.Context) {
 // check refuses a volume that can't be given any data, and finds the doubts that don't depend on which data it gets.
 func (f *forcedFailover) check(ctx context.Context, t *promotion) error {
 	if t.claimErr == nil {
-		t.claimErr = t.CheckClaimable(ctx)
+		t.replacement = rebind.PlanReplacement(ctx, f.Runner, t.Side)
+		t.claimErr = checkClaimable(ctx, t.Side, t.replacement)
 	}
 	t.usableErr = observe.CheckUsable(ctx, t.Side, nil)
 	t.Owner.Verification = t.Verification

@@ -38,6 +38,8 @@ func (f *forcedFailover) recordFailover(ctx context.Context, t *promotion) {
 		t.volumeErr = change.WriteCSIRecord(ctx, f.Runner, t.Side)
 	}
 	switch {
+	case t.needsRebind():
+		return
 	case !t.IsDisplaced():
 	case t.Owner.Release != nil && f.NamesVolumeOf(t.Owner):
 		t.claimErr = obstacle.Refuse("another volume has its PVC in %s. To give the PVC to this one, run volume "+

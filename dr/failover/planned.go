@@ -18,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/points"
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/rebind"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/risk"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -38,6 +39,8 @@ import (
 //	estimate the downtime  Nothing.
 //	confirm                Nothing.
 //	retire                 The standbys of those released volumes have lost their PVCs.
+//	rebind                 A PVC that had an empty volume in the receiving cluster leads to the copy, or is gone, and
+//	                       the copy is reserved for its name. The empty volume is retained.
 //	wait until unused      Nothing, except that a detach that had failed may have been retried.
 //	take a snapshot        One more mirror snapshot. The volume is still primary where it was, and this remains true
 //	wait for the snapshot  until the demotion.
@@ -174,6 +177,7 @@ func (f *plannedFailover) checkingSteps() []run.Step[*move] {
 		{Name: "estimate the downtime", All: f.estimateDowntime, When: isUnprepared},
 		{Name: "confirm", All: f.showAndConfirm},
 		{Name: "retire", All: f.retireStaying, When: func(*move) bool { return len(f.staying) > 0 }},
+		{Name: "rebind", Each: f.rebind, When: (*move).needsRebind},
 	}
 }
 
@@ -229,6 +233,8 @@ type move struct {
 	interval rbd.Interval
 	// promoted is when the user was told that the volume is primary in the receiving cluster.
 	promoted time.Time
+	// replacement is nil unless an empty volume has, or has had, the PVC in the receiving cluster.
+	replacement *rebind.Replacement
 }
 
 // findMoves returns the selected volumes, with what the preparation has found out about their data.
@@ -321,7 +327,8 @@ func (f *plannedFailover) check(ctx context.Context, m *move, receivers []*pvc.V
 	if err := m.To.CheckOneVolumePerClaim(receivers); err != nil {
 		return err
 	}
-	if err := m.To.CheckClaimable(ctx); err != nil {
+	m.replacement = rebind.PlanReplacement(ctx, f.Runner, m.To)
+	if err := checkClaimable(ctx, m.To, m.replacement); err != nil {
 		return err
 	}
 	return observe.CheckUsable(ctx, m.To, m.From)
@@ -406,6 +413,10 @@ func checkHealed(_ context.Context, m *move) error {
 func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
 	if err := change.PassOnRestrictions(ctx, f.Runner, m.Pair); err != nil {
 		return err
+	}
+	if f.DryRun && m.needsRebind() {
+		// The empty volume still has the PVC.
+		return nil
 	}
 	if err := change.WriteObjects(ctx, f.Runner, m.Pair, observe.IntervalToKeep(ctx, m.Pair)); err != nil {
 		return err

@@ -24,7 +24,8 @@ import (
 // The preparation tries the locks and the writes of the failover once, so that they aren't refused after the stop.
 // After that, it only holds the lock while it writes, and only in the cluster where the volumes are primary, so it
 // never holds up a forced failover. Whenever it is interrupted, the volumes are still primary where they were, and have
-// the same data. It can have taken snapshots, healed copies and recorded the result of the comparison.
+// the same data. It can have taken snapshots, healed copies, recorded the result of the comparison, and given a copy
+// the PVC of an empty volume.
 
 // stopInterval is the longest time between two checks for the application's stop.
 const stopInterval = 200 * time.Millisecond
@@ -82,6 +83,9 @@ func (f *plannedFailover) preparationSteps() []run.Step[*move] {
 		{Name: "lock", All: run.LockBothSides[*move](f.Runner)},
 		{Name: "unlock", All: run.Unlock[*move](f.Runner)},
 		{Name: "confirm", All: f.showAndConfirm},
+		{Name: "lock", All: run.LockBothSides[*move](f.Runner), When: (*move).needsRebind},
+		{Name: "rebind", Each: f.rebind, When: (*move).needsRebind},
+		{Name: "unlock", All: run.Unlock[*move](f.Runner), When: (*move).needsRebind},
 	}, transfer)
 	if !f.DryRun {
 		// The first transfer has all writes since the last scheduled snapshot, so only a second one is a fair measure.

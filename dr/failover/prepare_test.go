@@ -99,7 +99,7 @@ func TestPreparationFindsProblemsWhileTheApplicationStillRuns(t *testing.T) {
 			func(w *drtest.World) { require.NoError(w.T, w.Link.Cut(w.T.Context())) }, "hasn't confirmed",
 		},
 		"west has another PVC": {
-			func(w *drtest.World) { w.West.DeleteClaim("a"); w.West.Provision("a", "other") },
+			func(w *drtest.World) { w.West.ReplaceClaim() },
 			"shadows the mirrored volume",
 		},
 		"the zeros wouldn't fit": {func(w *drtest.World) {

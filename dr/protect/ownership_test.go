@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -48,35 +47,6 @@ func TestOwnershipMarksStayInTheirCluster(t *testing.T) {
 					require.EqualValues(t, labels.Merge(inLabels, labels.Set{"app": "a", "tier": "gold"}), claim.Labels)
 					require.EqualValues(t, labels.Merge(inAnnotations, instructions), claim.Annotations)
 				}
-			})
-		})
-	}
-}
-
-func TestImmediateBindingIsOnlyAWarningForPVCsFromGit(t *testing.T) {
-	const warning = "StorageClass block in west: warning: without volumeBindingMode: WaitForFirstConsumer"
-	for name, c := range map[string]struct{ isFromGit, waits, warns bool }{
-		"a PVC from Git":       {true, false, true},
-		"WaitForFirstConsumer": {true, true, false},
-		"another PVC":          {false, false, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				w.WithVolumes("a")
-				if c.isFromGit {
-					w.East.AdoptWithTools("a")
-				}
-				if c.waits {
-					w.West.EditClass(func(class *storagev1.StorageClass) {
-						class.VolumeBindingMode = new(storagev1.VolumeBindingWaitForFirstConsumer)
-					})
-				}
-				check := require.NotContains
-				if c.warns {
-					check = require.Contains
-				}
-				check(t, w.Command().Must(drtest.RunProtect), warning)
-				check(t, drtest.Encode(w.Statuses().Notes), warning)
 			})
 		})
 	}

@@ -68,6 +68,8 @@ type Options struct {
 	Flatten bool
 	// OnlyProtected leaves out the PVCs that haven't been protected before. It is for a peer that has been rebuilt.
 	OnlyProtected bool
+	// PrecedesFailover leaves a PVC that shadows the new copy to that failover, which either rebinds or refuses it.
+	PrecedesFailover bool
 }
 
 // Run mirrors the selected volumes from one cluster to the other.
@@ -327,7 +329,6 @@ func (p protector) chooseWork(ctx context.Context, tasks []*task) error {
 		p.Progress(t, "skipped: %s", t.Conclusion)
 	}
 	mirrored := volume.Filter(remaining, func(t *task) bool { return !t.onlyClaim })
-	risk.WarnOfImmediateBinding(p.Runner, volume.BothSides(mirrored))
 	risk.WarnOfUserIDs(ctx, p.Runner, mirrored)
 	return nil
 }
@@ -472,7 +473,7 @@ func (p protector) writePeerObjects(ctx context.Context, t *task) error {
 			return err
 		}
 	}
-	if t.To.IsDisplaced() {
+	if t.To.IsDisplaced() && !p.choices.PrecedesFailover {
 		return t.To.CheckClaimName()
 	}
 	if !t.To.Image.IsPrimary() {

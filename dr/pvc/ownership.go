@@ -4,9 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube/gitops"
@@ -65,12 +63,4 @@ func (v *Volume) IsDeclared() bool {
 	_, hasOwner := v.GitOpsOwner()
 	isAnnotated := v.PV != nil && v.PV.Annotations[v1alpha1.DeclaredAnnotation] != ""
 	return hasOwner || isAnnotated
-}
-
-// BindsImmediately returns whether the volume's StorageClass provisions a volume for a new PVC at once, instead of
-// waiting for a pod. It returns false if the cluster doesn't have that StorageClass.
-func (v *Volume) BindsImmediately() bool {
-	class := v.Cluster.classNamed(v.PV.Spec.StorageClassName)
-	return class != nil &&
-		ptr.Deref(class.VolumeBindingMode, storagev1.VolumeBindingImmediate) == storagev1.VolumeBindingImmediate
 }

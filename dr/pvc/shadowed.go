@@ -85,6 +85,8 @@ func (v *Volume) errOtherClaim(other *corev1.PersistentVolumeClaim) error {
 	effect := "That binds it to the mirrored volume, and retains the other one"
 	if owner := operatorOf(other); owner != "" {
 		effect += ". You may then have to delete " + owner + " and create it again"
+	} else if other.Annotations[v1alpha1.ReplacesAnnotation] == "" && !isGenerated(other) {
+		effect += ". A failover does the same by itself if nothing has used the other volume"
 	}
 	otherVolume := "a new, empty volume"
 	if other.Spec.VolumeName != "" {
@@ -168,13 +170,28 @@ func (v *Volume) BindPendingRival(ctx context.Context, write Writer) error {
 	return v.bindPending(ctx, write)
 }
 
-// Rebind takes one step towards giving the volume its PVC, and returns a pending error until that PVC is bound, so call
-// it repeatedly, after WritePV. If a deployment tool recreates the PVC before Rebind does, that PVC binds to the volume
-// too. A controller's new PVC has to wait until it has the annotations of the original.
-//
-// The only PVC that Rebind deletes is the Rival, whose volume it retains. It returns a refusal if the PVC is recreated
-// and binds to yet another volume, or if an operator would initialize it.
+// Rebind is like TakeName, but returns a pending error until Kubernetes has bound the PVC.
 func (v *Volume) Rebind(ctx context.Context, write Writer) error {
+	if err := v.TakeName(ctx, write, nil); err != nil {
+		return err
+	}
+	if v.Claim.Status.Phase != corev1.ClaimBound {
+		return v.errNotBoundYet()
+	}
+	return nil
+}
+
+func (v *Volume) errNotBoundYet() error {
+	return obstacle.Pending("its PVC in %s isn't bound to PersistentVolume %s yet", v.Cluster.Name, v.PV.Name)
+}
+
+// TakeName takes one step towards giving the volume its PVC, and returns a pending error until a PVC names the volume,
+// so call it repeatedly, after WritePV. If a deployment tool recreates the PVC before TakeName does, that PVC binds to
+// the volume too. A controller's new PVC has to wait until it has the annotations of the original.
+//
+// The only PVC that TakeName deletes is the Rival, whose volume it retains and gives the annotations. It returns a
+// refusal if the PVC is recreated and binds to yet another volume, or if an operator would initialize it.
+func (v *Volume) TakeName(ctx context.Context, write Writer, annotations map[string]string) error {
 	current, err := v.readClaim(ctx)
 	if err != nil {
 		return err
@@ -185,26 +202,35 @@ func (v *Volume) Rebind(ctx context.Context, write Writer) error {
 		return obstacle.Pending("the other PVC in %s is being deleted. Delete any pod that uses it: the pod that "+
 			"replaces it will get the mirrored volume", v.Cluster.Name)
 	case current.Spec.VolumeName == v.PV.Name && current.Status.Phase == corev1.ClaimBound:
+		v.Claim = current
 		return nil
 	case current.Spec.VolumeName == "" || current.Spec.VolumeName == v.PV.Name:
-		v.Claim = FormerClaim(v.PV)
-		if IsStored(current) {
-			v.Claim = current
-		}
-		if err = v.WriteClaim(ctx, write); err == nil && v.CheckBindable() != nil {
-			err = v.WritePV(ctx, write, nil)
-		}
+		return v.claimName(ctx, write, current)
 	case rival != nil && rival.UID == current.UID && rival.Spec.VolumeName != "":
-		err = v.deleteRetaining(ctx, write, current, nil)
-	default:
-		return obstacle.Refuse("the PVC in %s was created again, and didn't bind to PersistentVolume %s. Check that "+
-			"its manifest has the size and the StorageClass of that volume, and run this command again",
-			v.Cluster.Name, v.PV.Name)
+		if err := v.deleteRetaining(ctx, write, current, annotations); err != nil {
+			return err
+		}
+		return v.errNotBoundYet()
 	}
-	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return err
+	return obstacle.Refuse("the PVC in %[1]s was created again, and didn't bind to PersistentVolume %[2]s, so the "+
+		"application wouldn't get its data. Check that the PVC's manifest has the size and the StorageClass of that "+
+		"volume, and run this command again", v.Cluster.Name, v.PV.Name)
+}
+
+// claimName creates the volume's PVC, or binds current to the volume if that exists.
+func (v *Volume) claimName(ctx context.Context, write Writer, current *corev1.PersistentVolumeClaim) error {
+	v.Claim = FormerClaim(v.PV)
+	if IsStored(current) {
+		v.Claim = current
 	}
-	return obstacle.Pending("its PVC in %s isn't bound to PersistentVolume %s yet", v.Cluster.Name, v.PV.Name)
+	err := v.WriteClaim(ctx, write)
+	if err == nil && v.CheckBindable() != nil {
+		err = v.WritePV(ctx, write, nil)
+	}
+	if apierrors.IsAlreadyExists(err) {
+		return v.errNotBoundYet()
+	}
+	return err
 }
 
 // SetAside deletes the volume's PVC, so that another volume can have the name. The PersistentVolume first gets the

@@ -1,5 +1,6 @@
 // Package rebind gives a protected volume its PVC back after that was deleted or another PVC has taken the name, for
-// volume rebind. Detecting a released or shadowed volume belongs in package pvc, and preventing it in package agent.
+// volume rebind and the failovers. Detecting a released or shadowed volume belongs in package pvc, and preventing it in
+// package agent.
 package rebind
 
 import (
@@ -230,6 +231,12 @@ func (b binder) bind(ctx context.Context, s *volume.Side) error {
 	}
 	if err := s.Rebind(ctx, b.Writer(s)); err != nil {
 		return err
+	}
+	// The user has now chosen the mirrored volume, whatever has been written to those that a failover had found empty.
+	for _, pv := range s.FoundEmpty() {
+		if err := s.ForgetFoundEmpty(ctx, b.Writer(s), pv); err != nil {
+			return err
+		}
 	}
 	b.Conclude(s, "bound to the mirrored volume in %s, PersistentVolume %s", s.Cluster.Name, s.PV.Name)
 	return nil

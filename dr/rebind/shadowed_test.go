@@ -56,6 +56,7 @@ func TestShadowedVolumeIsReportedUntilItIsBoundAgain(t *testing.T) {
 			w.West.DeleteClaim("a")
 			inform()
 			w.West.Provision("a", "second")
+			w.West.Write("second", "of the second volume")
 		}, nil},
 		"the former primary": {func(w *drtest.World, inform func()) {
 			w.Command().Must(drtest.ToWest)
@@ -132,8 +133,6 @@ func TestPVCThatBothClustersHaveProvisioned(t *testing.T) {
 				inform()
 				report := w.Statuses()
 				require.Contains(t, drtest.Encode(report.Volumes), "the PVC in west has a volume of its own")
-				require.Contains(t, drtest.Encode(report.Notes),
-					"StorageClass block in west: warning: without volumeBindingMode")
 				require.NotContains(t, drtest.Encode(report.Volumes), `"protected"`)
 
 				w.Command().Must(drtest.RebindWest)
@@ -151,6 +150,7 @@ func TestPVCThatBothClustersHaveProvisioned(t *testing.T) {
 func TestForcedFailoverDoesNotPreferTheStandbysOwnVolume(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.WithVolumes("a").West.Provision("a", "second")
+		w.West.Write("second", "of the second volume")
 		w.StartAgents().Settle()
 		w.West.IsDown.Store(true)
 		err := drtest.ForceEast(w.Command())
@@ -171,10 +171,11 @@ func TestPromotedVolumeThatLosesItsPVCIsNotOfferedForPruning(t *testing.T) {
 	})
 }
 
-// The empty volume of the standby cluster can be the first to be mirrored.
+// The volume of the standby cluster can be the first to be mirrored.
 func TestVolumeThatAPodUsesIsMirroredAlthoughItShadowsACopy(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		w.West.Provision("a", "second")
+		w.West.Write("second", "of the second volume")
 		a := w.StartAgents()
 		a.OfEast.RunRound()
 		w.East.EditNamespace(drtest.WithoutLabels)

@@ -57,7 +57,7 @@ var knownKeys = func() []knownKey {
 		v1alpha1.ClaimAnnotation, v1alpha1.ReclaimPolicyAnnotation, v1alpha1.SourceMetadataAnnotation,
 		v1alpha1.ReleasedAnnotation, v1alpha1.UnusedAnnotation, v1alpha1.DeclaredAnnotation,
 		v1alpha1.SetAsideAnnotation, v1alpha1.ForcedFailoverAnnotation, v1alpha1.DiscardedImageAnnotation,
-		v1alpha1.PlannedDemotionAnnotation)
+		v1alpha1.PlannedDemotionAnnotation, v1alpha1.FoundEmptyAnnotation)
 	return keys
 }()
 

@@ -115,7 +115,6 @@ func (report *Report) read(ctx context.Context, r *run.Runner, first, second *vo
 	inUse := volume.Filter(shown, func(v *volume.Volume) bool { return volume.IsProtected(v) && v.Release == nil })
 	risk.WarnOfReleases(ctx, r, first, second)
 	risk.WarnOfSharedKeys(ctx, r, first, second)
-	risk.WarnOfImmediateBinding(r, volume.BothSides(inUse))
 	risk.WarnOfUserIDs(ctx, r, inUse)
 	return nil
 }

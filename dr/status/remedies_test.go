@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -179,15 +178,6 @@ func remediesInSettings() []remedy {
 			cause:   func(a *drtest.Agents) { runAs(a.East, "1000/10"); runAs(a.West, "2000/10") },
 			message: "Copy these annotations of the namespace to the standby cluster: openshift.io/sa.scc.uid-range",
 			follow:  func(a *drtest.Agents) { runAs(a.West, "1000/10") },
-		},
-		{
-			cause:   func(a *drtest.Agents) { a.East.AdoptWithTools("a") },
-			message: "without volumeBindingMode: WaitForFirstConsumer",
-			follow: inBothClusters(func(s *drtest.Site) {
-				s.EditClass(func(class *storagev1.StorageClass) {
-					class.VolumeBindingMode = new(storagev1.VolumeBindingWaitForFirstConsumer)
-				})
-			}),
 		},
 	}
 }

@@ -106,7 +106,7 @@ func (g *gitOpsRecipe) rebindShadowed(ctx context.Context, st rig.T) {
 		_, err := t.Try(status)
 		require.Error(st, err)
 		st.Notef("%v", err)
-		for _, want := range []string{text, "volume rebind for this PVC in", "WaitForFirstConsumer"} {
+		for _, want := range []string{text, "volume rebind for this PVC in"} {
 			require.Contains(st, rig.OneLine(err.Error()), want)
 		}
 		require.NotContains(st, err.Error(), "prune")
