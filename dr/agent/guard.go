@@ -22,8 +22,7 @@ import (
 // maxStandbyClaimsBytes keeps the object below the 1.5 MiB that etcd accepts.
 const maxStandbyClaimsBytes = 1 << 20
 
-// standbyClaims returns the value of StandbyClaims.Volumes. A volume for which there is no room becomes a problem,
-// because the list lacks it.
+// standbyClaims returns the value of StandbyClaims.Volumes.
 func (r *round) standbyClaims(ctx context.Context) map[string]string {
 	claims := map[string]string{}
 	for _, v := range r.volumes {
@@ -38,6 +37,13 @@ func (r *round) standbyClaims(ctx context.Context) map[string]string {
 			claims[key] = v.VolumeName()
 		}
 	}
+	limitStandbyClaims(claims)
+	return claims
+}
+
+// limitStandbyClaims removes the PVCs for which there is no room. Their volumes become a problem, because the list
+// lacks them.
+func limitStandbyClaims(claims map[string]string) {
 	var entries []records.Entry
 	for key, name := range claims {
 		namespace, _, _ := strings.Cut(key, "/")
@@ -48,7 +54,6 @@ func (r *round) standbyClaims(ctx context.Context) map[string]string {
 	for _, e := range records.Surplus(entries, maxStandbyClaimsBytes, maxStandbyClaimsBytes) {
 		delete(claims, e.Key)
 	}
-	return claims
 }
 
 // isGuarded returns whether a new PVC of the volume's name would shadow a standby copy.

@@ -84,7 +84,9 @@ func TestVolumeStaysMirroredWhenItsNamespaceOptsOut(t *testing.T) {
 			drtest.Get(w.East, drtest.VolumeNamed("a")).Annotations[v1alpha1.SnapshotIntervalAnnotation])
 
 		want := w.East.Write("a", "later")
-		time.Sleep(12 * time.Minute)
+		time.Sleep(11 * time.Minute)
+		w.Model.TakeDueSnapshots()
+		a.Settle()
 		a.Await("a", status.Protected)
 		drtest.RequireData(t, want, w.West.Read("a"), "the copy")
 	})
