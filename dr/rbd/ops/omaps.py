@@ -14,7 +14,8 @@ from ops.execution import Failure
 MAX_OMAP = 32 << 20
 # This limits one answer of omap_part.
 MAX_PART = 4 << 20
-# This limits the number of keys in one answer of an OSD.
+# These limit the number of keys in one answer of an OSD.
+FIRST_PAGE = 32
 MAX_PAGE = 256
 # This is LIBRADOS_OPERATION_FULL_FORCE, which the bindings lack.
 FULL_FORCE = 128
@@ -34,10 +35,12 @@ def read_page(pool: rados.Ioctx, name: str, after: str, prefix: str,
               previous: list[tuple[str, bytes]]) -> list[tuple[str, bytes]]:
     """Returns the next few keys that have a prefix, with their values.
 
-    An OSD sends up to 1 GiB in one answer, so this asks for fewer keys if the previous page has had large values.
+    An OSD sends up to 1 GiB in one answer, so this only asks for many keys if the previous page has had small values.
     """
-    largest = max((len(value) for _, value in previous), default=0)
-    count = max(1, min(MAX_PAGE, MAX_PART // (largest + 1)))
+    count = FIRST_PAGE
+    if previous:
+        largest = max(len(value) for _, value in previous)
+        count = max(1, min(MAX_PAGE, MAX_PART // (largest + 1)))
     with rados.ReadOpCtx() as operation:
         entries, _ = pool.get_omap_vals(operation, after, prefix, count)
         try:
