@@ -414,10 +414,6 @@ func (f *plannedFailover) writePeerObjects(ctx context.Context, m *move) error {
 	if err := change.PassOnRestrictions(ctx, f.Runner, m.Pair); err != nil {
 		return err
 	}
-	if f.DryRun && m.needsRebind() {
-		// The empty volume still has the PVC.
-		return nil
-	}
 	if err := change.WriteObjects(ctx, f.Runner, m.Pair, observe.IntervalToKeep(ctx, m.Pair)); err != nil {
 		return err
 	}

@@ -126,8 +126,9 @@ func (g *gitOpsRecipe) rebindShadowed(ctx context.Context, st rig.T) {
 	require.Contains(st, west.volumes(), own)
 	waitUntilProtected(t, "-n shadowed")
 	inWest.WaitFor("absent(" + alert + ")")
-	st.Notef("%s", t.Run(
-		"kubectl rook-clusterset volume prune east west -n shadowed --all --yes --accept=deleted-by-mistake"))
+	require.NotContains(st, east.volumes(), own, "the empty volume isn't mirrored")
+	west.kubectl("patch pv/" + own + ` -p '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'`)
+	west.kubectl("wait --for=delete pv/" + own + " --timeout=5m")
 	require.Equal(st, []string{east.volume()}, west.volumes())
 
 	// After a forced failover, the PVC is replaced before the application has started.
