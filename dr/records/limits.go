@@ -87,7 +87,7 @@ func (h Heartbeat) Limited() Heartbeat {
 }
 
 func (c Claim) limited() Claim {
-	shorten(&c.Refusal)
+	shorten(&c.Refusal, &c.ManagedBy)
 	if len(pvc.Encode(c.Labels)) > maxLabelBytes {
 		c.Labels, c.LacksLabels = nil, true
 	}
