@@ -42,7 +42,7 @@ func TestVolumeCommandsRejectWrongArguments(t *testing.T) {
 		"volume rehearse east west --all --into x --as-of=":     "it is empty",
 		"volume failover east west -A --force --as-of=":         "it is empty",
 		"volume failover a b -A --accept=in-use":                "together with --force",
-		"volume failover a b -A --force --accept=all":           "outdated, in-use, damaged, no-set",
+		"volume failover a b -A --force --accept=all":           "outdated, in-use, damaged, unverified, no-set",
 		"volume prune a b -A --accept=newer-data":               "deleted-by-mistake",
 		"volume resync east west data":                          "--discard east or --discard west",
 		"volume failover east west data -A":                     "PVC names, -l, --all or -A",

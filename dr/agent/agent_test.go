@@ -473,7 +473,10 @@ func TestAgentDoesNotApplyWhatItReadBeforeAFailover(t *testing.T) {
 }
 
 func TestAgentVerifiesACopyWhenItIsDue(t *testing.T) {
-	restartMirror := (*drtest.World).RestartMirrorPod
+	restartMirror := func(w *drtest.World) {
+		w.RestartMirrorPod()
+		w.Mirror(w.East, w.West, "a")
+	}
 	for name, c := range map[string]struct {
 		pass    func(*drtest.World)
 		repairs bool

@@ -46,7 +46,7 @@ func (r *round) assess(ctx context.Context) {
 			Status: status.Decide(seen, status.Options{Agent: new(r.workOn(v))}, r.now), Role: v.role,
 			IsShadowed:      !v.IsGivenUp() && v.From.Binding() == pvc.Shadowed,
 			IsOutdatedInUse: seen.Sites[0].OutdatedPod != "",
-			VerificationDue: r.verificationDue(v),
+			VerificationDue: r.nextComparison(v),
 			Points:          v.points,
 		}
 		if v.From.HasClaim() {
@@ -115,14 +115,23 @@ func (v *agentVolume) lastVerification() *volume.Verification {
 	return &v.seen.LastVerification.Verification
 }
 
-// verificationDue returns when the copy should be verified next, or zero if there is nothing to verify.
+// nextComparison is like verificationDue, but includes the comparison after a resumed transfer.
+func (r *round) nextComparison(v *agentVolume) time.Time {
+	due := r.verificationDue(v)
+	if due.IsZero() || !v.standby().Replay.Suspicion.Exists() || due.Before(r.now) {
+		return due
+	}
+	return r.now
+}
+
+// verificationDue returns when all of the copy should be verified next, or zero if there is nothing to verify.
 func (r *round) verificationDue(v *agentVolume) time.Time {
 	if !v.hasCompleteCopy() {
 		return time.Time{}
 	}
 	standby := v.standby()
 	due := nextVerification(v.lastVerification(), rbd.ParseTime(standby.Image.Created), r.VerifyInterval,
-		standby.MirrorRestarted, v.rollback.noticed)
+		v.rollback.noticed)
 	if remapped := v.remapped(); !remapped.IsZero() && remapped.Before(due) {
 		due = remapped
 	}

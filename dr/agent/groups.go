@@ -140,10 +140,8 @@ func (r *round) describePrimary(ctx context.Context, taking []*agentVolume) prim
 		if i == 0 || last.Set.Before(described.lastSet) {
 			described.lastSet = last.Set
 		}
-		isRecent := func(at time.Time) bool { return at.After(last.Set) && at.Before(r.now) }
-		hasRestarted := isRecent(standby.MirrorRestarted) || isRecent(standby.Agent.Record.Group.Failed)
 		isAtSet := group.Member{Image: s.Image, Last: last}.IsAtSet()
-		described.hasLostSet = described.hasLostSet || hasRestarted || isOfOtherSet || !isAtSet
+		described.hasLostSet = described.hasLostSet || isOfOtherSet || !isAtSet
 		schedule := v.seen.Sites[0].Schedule
 		described.hasFallback = described.hasFallback && schedule != nil && schedule.IsFallback()
 	}
@@ -207,9 +205,6 @@ func (v *agentVolume) groupRecord(newestSet, now time.Time) records.Group {
 		return record
 	}
 	last := records.ImageIn(v.pool.Records, v.From.ImageName, v.From.Image.Mirroring.GlobalID).Group
-	if record.Failed = last.Failed; v.From.Image.Report.IsError() {
-		record.Failed = now.UTC().Truncate(time.Second)
-	}
 	if record.Seen = last.Seen; len(v.parts) > 0 {
 		record.Seen = group.Witness(v.From.Image, v.parts)
 	}

@@ -65,8 +65,9 @@ func (v *agentVolume) describeForPoints() points.Volume {
 	hasOriginal := v.seen.Sites[1].IsRead && v.To.Image.IsPrimary()
 	described.IsFollowing = hasOriginal && v.isSettled && v.pool.Rejected[v.From.ImageName] == nil
 	described.Verification = v.lastVerification()
-	described.IsVerified = points.IsVerified(described.Verification, rbd.ParseTime(v.From.Image.Created),
-		v.standby().MirrorRestarted)
+	replay := v.standby().Replay
+	described.IsVerified = !replay.Suspicion.Exists() && described.Verification.CheckNotDamaged() == nil
+	described.Torn = replay.Torn
 	if v.From.PV != nil {
 		described.Interval = v.From.Interval().Duration()
 	}

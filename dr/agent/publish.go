@@ -123,6 +123,7 @@ func (v *agentVolume) record() records.Image {
 	record := records.Image{
 		GlobalID:   cmp.Or(s.Image.Mirroring.GlobalID, v.To.Image.Mirroring.GlobalID),
 		NotChecked: v.seen.Sites[0].NotChecked, Group: v.seen.Sites[0].Agent.Record.Group,
+		Replay: v.seen.Sites[0].Replay,
 	}
 	// While the images change their roles, the objects are changing too, and a problem would be outdated by the time
 	// the other agent reads it.

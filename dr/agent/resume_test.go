@@ -271,7 +271,7 @@ func TestVerificationStartsAgainIfTheComparedPartCanHaveChanged(t *testing.T) {
 		"the checkpoint has negative damage":  corrupt("differentBytes", -drtest.ObjectSize),
 		"the checkpoint has too much trimmed": corrupt("trimmedBytes", 1<<40),
 		"the checkpoint is from the future":   corrupt("began", "2999-01-01T00:00:00Z"),
-		"rbd-mirror restarts":                 func(a *slowAgents) { a.RestartMirrorPod() },
+		"a transfer is resumed":               func(a *slowAgents) { a.ResumeTransfer("a", a.RestartMirrorPod) },
 		"a resync by hand": func(a *slowAgents) {
 			discarded := a.West.Image("a").ID
 			a.West.RBD("mirror image resync pool/%s", drtest.ImageOf("a"))
@@ -318,11 +318,11 @@ func TestVerificationStartsAgainIfTheComparedPartCanHaveChanged(t *testing.T) {
 	}
 }
 
-func TestRunningVerificationStartsAgainWhenTheMirrorDaemonRestarts(t *testing.T) {
+func TestRunningVerificationStartsAgainAfterAResumedTransfer(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		a := startSlowAgents(w, false, "a")
 		restart := sync.OnceFunc(func() {
-			w.RestartMirrorPod()
+			w.ResumeTransfer("a", w.RestartMirrorPod)
 			spoilObjects(w, earlyObject)
 			a.Settle()
 		})
@@ -334,7 +334,7 @@ func TestRunningVerificationStartsAgainWhenTheMirrorDaemonRestarts(t *testing.T)
 			return nil
 		}
 		_, err := a.OfEast.VerifyNext(t.Context())
-		require.ErrorContains(t, err, "rbd-mirror in the other cluster has restarted, so its verification starts again")
+		require.ErrorContains(t, err, "may have resumed a transfer, so its verification starts again")
 		require.Nil(t, w.Command().Status()["a"].Verification)
 		require.Equal(t, volume.Different, a.finish().Result)
 	})
@@ -348,7 +348,7 @@ func TestRestartThatIsReportedLateMakesTheCopyDueAgain(t *testing.T) {
 		w.Model.Edit(func() { clear(w.Model.East.Images[drtest.ImageOf("a")].Head[lateObject:]) })
 		w.Mirror(w.East, w.West, "a")
 		a.loseLinkAt(drtest.ObjectCount / 2)
-		w.RestartMirrorPod()
+		w.ResumeTransfer("a", w.RestartMirrorPod)
 		spoilObjects(w, earlyObject)
 		time.Sleep(time.Minute)
 		require.Equal(t, 1, a.OfEast.VerifyAll())

@@ -29,8 +29,8 @@ type primaryGroup struct {
 	members   []primaryMember
 	// seenAt is when the round began, and lastSet is the oldest of the sets that the members were last a part of.
 	seenAt, lastSet time.Time
-	// hasLostSet is true if the standby is about to have no set, or already has none, because of another snapshot or a
-	// restart of rbd-mirror, or if its last set has other volumes than these.
+	// hasLostSet is true if the standby is about to have no set, or already has none, because of another snapshot, or
+	// if its last set has other volumes than these.
 	hasLostSet bool
 	// hasFallback is true if sets have taken the place of all members' schedules.
 	hasFallback bool

@@ -43,9 +43,10 @@ type dueVolume struct {
 	pv    *corev1.PersistentVolume
 	claim *corev1.PersistentVolumeClaim
 	since time.Time
-	// mirrorRestarted is the last restart of the copy's rbd-mirror. rolledBackIn is the time of the snapshot in which
-	// the agent has noticed a rollback, or zero.
-	mirrorRestarted, rolledBackIn time.Time
+	// suspicion is zero unless a resumed transfer has to be compared.
+	suspicion records.Suspicion
+	// rolledBackIn is the time of the snapshot in which the agent has noticed a rollback, or zero.
+	rolledBackIn time.Time
 	// remapped is when its old mappings ended, if the copy has received a snapshot since. Otherwise, it is zero.
 	remapped time.Time
 }
@@ -53,8 +54,9 @@ type dueVolume struct {
 // checkUndisturbed refuses a checkpoint from before something that can have damaged any part of the copy.
 func (v dueVolume) checkUndisturbed(c records.Checkpoint) error {
 	switch {
-	case v.mirrorRestarted.After(c.MirrorRestarted):
-		return obstacle.Refuse("rbd-mirror in %s has restarted, so its verification starts again", peerName)
+	case v.suspicion.Exists() && !c.Coverage.Covers(v.suspicion):
+		return obstacle.Refuse("rbd-mirror in %s may have resumed a transfer, so its verification starts again",
+			peerName)
 	case !c.DataTime.IsZero() && v.rolledBackIn.After(c.DataTime):
 		return obstacle.Refuse("its image has been rolled back, so its verification starts again")
 	case !c.DataTime.IsZero() && !c.DataTime.After(v.remapped):
@@ -69,8 +71,9 @@ type attempt struct {
 
 	ended     time.Time
 	hasFailed bool
-	// remapped is that of the dueVolume.
-	remapped time.Time
+	// remapped and suspicion are those of the dueVolume.
+	remapped  time.Time
+	suspicion records.Suspicion
 	// postponed says why its repair has to wait, or is nil.
 	postponed error
 	// delay is how long the volume waits for its next turn.
@@ -104,7 +107,7 @@ func (r *round) queueVerifications() {
 	var due []dueVolume
 	isDue := map[string]bool{}
 	for _, v := range r.volumes {
-		since := v.status.VerificationDue
+		since := r.verificationDue(v)
 		if last := v.lastVerification(); last != nil && last.Result == volume.Different {
 			if last.Time.After(r.now) {
 				// It was written with a wrong clock, and only a new result replaces it.
@@ -114,11 +117,22 @@ func (r *round) queueVerifications() {
 			}
 		}
 		isVerifiable := v.action == maintainPrimary && v.hasCompleteCopy() && v.pool.PeerErr == nil
-		if isVerifiable && !since.After(r.now) {
+		if !isVerifiable {
+			continue
+		}
+		suspicion, isWholeDue := v.standby().Replay.Suspicion, !since.After(r.now)
+		if isWholeDue && v.standby().Agent.IsSilent {
+			// Each transfer is suspect while that agent is down, so the verification would never end.
+			suspicion = records.Suspicion{}
+		}
+		if !isWholeDue {
+			since = time.Time{}
+		}
+		if isWholeDue || suspicion.Exists() {
 			isDue[v.From.Spec()] = true
 			due = append(due, dueVolume{
 				Location: v.From.Location, key: v.Key, pv: v.From.PV.DeepCopy(), claim: v.From.Claim.DeepCopy(),
-				since: since, mirrorRestarted: v.standby().MirrorRestarted, rolledBackIn: v.rollback.shownAt,
+				since: since, suspicion: suspicion, rolledBackIn: v.rollback.shownAt,
 				remapped: v.remapped(),
 			})
 		}
@@ -130,13 +144,38 @@ func (r *round) queueVerifications() {
 		func(spec string, a attempt) bool { return !isDue[spec] && r.now.Sub(a.ended) > verifyRetryDelay })
 }
 
-// nextDue returns the volume that has waited the longest, since it became due or since its last turn.
+// nextSuspect returns a volume that hasn't had a turn since it became suspect.
+func (a *Agent) nextSuspect() (dueVolume, bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var found []dueVolume
+	for _, v := range a.due {
+		if last := a.attempts[v.Spec()]; v.suspicion.IsNewerThan(last.suspicion) {
+			found = append(found, v)
+		}
+	}
+	if len(found) == 0 {
+		return dueVolume{}, false
+	}
+	// A volume that keeps becoming suspect mustn't keep the others waiting.
+	return slices.MinFunc(found, func(v, w dueVolume) int {
+		return a.attempts[v.Spec()].ended.Compare(a.attempts[w.Spec()].ended)
+	}), true
+}
+
+// nextDue returns a new suspect, or else the volume that has waited the longest, since it became due or since its last
+// turn.
 func (a *Agent) nextDue(now time.Time) (dueVolume, bool) {
+	if v, exists := a.nextSuspect(); exists {
+		return v, true
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	allowed := volume.Filter(a.due, func(v dueVolume) bool {
 		last := a.attempts[v.Spec()]
-		return last.allows(v.since, now) || v.remapped.After(last.remapped)
+		// A partial comparison doesn't put off the whole one.
+		followsPartial := last.IsFinished && last.IsPartial && !last.hasFailed && !v.suspicion.Exists()
+		return last.allows(v.since, now) || followsPartial || v.remapped.After(last.remapped)
 	})
 	if len(allowed) == 0 {
 		return dueVolume{}, false
@@ -172,11 +211,14 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 	}
 	var outcome verify.Outcome
 	var err error
-	hasAdvanced, remapped := false, due.remapped
+	hasAdvanced, remapped, suspicion := false, due.remapped, due.suspicion
 	for isDue && err == nil && !outcome.IsFinished && time.Since(began) < verifyTurn {
 		outcome, err = a.verifyPart(ctx, due)
 		hasAdvanced = hasAdvanced || outcome.HasAdvanced
 		due, isDue = a.refreshDue(due)
+		if other, exists := a.nextSuspect(); exists && other.Location != due.Location {
+			break
+		}
 	}
 	outcome.HasAdvanced = hasAdvanced
 
@@ -186,7 +228,7 @@ func (a *Agent) VerifyNext(ctx context.Context) (bool, error) {
 		a.attempts = map[string]attempt{}
 	}
 	next := a.attempts[due.Spec()].next(outcome, err != nil, time.Now())
-	next.remapped, next.postponed = remapped, verify.PostponementIn(err)
+	next.remapped, next.suspicion, next.postponed = remapped, suspicion, verify.PostponementIn(err)
 	a.attempts[due.Spec()] = next
 	return true, err
 }
@@ -207,7 +249,7 @@ func (a *Agent) verifyPart(ctx context.Context, due dueVolume) (verify.Outcome, 
 	v.From.PV, v.From.Claim = due.pv, due.claim
 
 	verification := verify.Resumable{
-		Repair: a.Repair, MaxRate: a.VerifyRate, MirrorRestarted: due.mirrorRestarted,
+		Repair: a.Repair, MaxRate: a.VerifyRate, WrittenSince: due.suspicion.WrittenSince,
 		CheckUndisturbed: func(c records.Checkpoint) error {
 			due, _ = a.refreshDue(due)
 			return due.checkUndisturbed(c)
@@ -240,19 +282,15 @@ func checkFollowsOwn(ctx context.Context, v *volume.Volume) error {
 	return errors.Join(v.To.CheckMirrored(), v.CheckAgreement())
 }
 
-// nextVerification returns when a copy should be verified next. copied is when the copy was created. restarted is when
-// the rbd-mirror that writes it last restarted, which can make it skip an object. rolledBack is zero unless the agent
-// has noticed a rollback that the last verification didn't cover.
+// nextVerification returns when a copy should be verified next. copied is when the copy was created. rolledBack is zero
+// unless the agent has noticed a rollback that the last verification didn't cover.
 func nextVerification(
-	last *volume.Verification, copied time.Time, every time.Duration, restarted, rolledBack time.Time,
+	last *volume.Verification, copied time.Time, every time.Duration, rolledBack time.Time,
 ) time.Time {
 	if last == nil {
 		return copied
 	}
 	due := last.Time.Add(every)
-	if restarted.After(last.Time) && restarted.Before(due) {
-		due = restarted
-	}
 	if !rolledBack.IsZero() && rolledBack.Before(due) {
 		due = rolledBack
 	}

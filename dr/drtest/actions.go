@@ -112,6 +112,8 @@ func Despite(do Action, kind volume.DoubtKind) Action {
 var (
 	// ForceDamaged is a forced failover to west that accepts a damaged copy.
 	ForceDamaged = Despite(ForceWest, volume.DamagedDoubt)
+	// ForceUnverified is a forced failover to west that accepts the data of a resumed transfer.
+	ForceUnverified = Despite(ForceWest, volume.UnverifiedDoubt)
 	// ForceWithoutSet is a forced failover to west that accepts a group without a set.
 	ForceWithoutSet = Despite(ForceWest, volume.NoSetDoubt)
 	// DiscardNewerWest is DiscardWest, although west has the newer data.

@@ -49,6 +49,7 @@ func (i *ModelImage) usage() (found rbd.Usage) {
 func (i *ModelImage) versions(snapshot uint64, first, limit int64) (rbd.Versions, error) {
 	objects, err := i.objectsAt(snapshot)
 	found := rbd.Versions{Sets: map[int64]string{}, End: int64(len(objects)), HasMap: i.mapState == rbd.ValidMap}
+	found.Written = map[int64]int64{}
 	for number := first; number < found.End; number++ {
 		o := objects[number]
 		if !i.isVisited(o) {
@@ -61,7 +62,7 @@ func (i *ModelImage) versions(snapshot uint64, first, limit int64) (rbd.Versions
 		limit--
 		i.Visits++
 		if o.version != 0 {
-			found.Sets[number] = fmt.Sprint(o.version)
+			found.Sets[number], found.Written[number] = fmt.Sprint(o.version), o.Modified
 		}
 	}
 	return found, err

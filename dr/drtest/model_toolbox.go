@@ -159,7 +159,9 @@ func (s *ModelSite) describe(i *ModelImage) rbd.Image {
 	found := i.Image
 	found.Report, found.Restrictions, found.MapOptions = rbd.Report{}, i.restrictions(), i.Metadata[rbd.MapOptionsKey]
 	if i.IsMirrored() && !i.IsPrimary() {
-		found.Report = s.reportOf(i)
+		if found.Report = s.reportOf(i); i.isOpen {
+			found.Watchers = []string{fmt.Sprint("7/", s.Restarts)}
+		}
 	}
 	found.IsAwaited = i.IsPrimary() && len(i.Snapshots) > 1 && i.received < i.Newest().ID
 	if i.IsHalfCopied() {
@@ -299,7 +301,7 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		for name, i := range s.Images {
 			if i.IsMirrored() {
 				versions[name] = Encode([]any{
-					i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.Metadata, i.received, i.copied,
+					i.ID, i.Size, i.Features, i.Mirroring, i.Snapshots, i.Metadata, i.received, i.copied, s.Restarts,
 				})
 			}
 		}

@@ -131,7 +131,7 @@ func KeepRunning(do func()) (stop func()) {
 // CounterFailover is the result of a forced failover of a Counter's volumes.
 type CounterFailover struct {
 	Numbers []int
-	// HasSet is false if the command has named the doubt that there is no set.
+	// HasSet is false if the command has named the doubt that there is no set, or that the set is unverified.
 	HasSet bool
 }
 
@@ -139,8 +139,10 @@ type CounterFailover struct {
 func (c Counter) FailOverAndBack() CounterFailover {
 	c.T.Helper()
 	command := c.Command()
-	command.Must(ForceWithoutSet)
-	lacksSet := func(r run.Result) bool { return slices.Contains(r.Doubts, volume.NoSetDoubt) }
+	command.Accepting(volume.NoSetDoubt, volume.UnverifiedDoubt).Must(ForceWest)
+	lacksSet := func(r run.Result) bool {
+		return slices.Contains(r.Doubts, volume.NoSetDoubt) || slices.Contains(r.Doubts, volume.UnverifiedDoubt)
+	}
 	result := CounterFailover{HasSet: !slices.ContainsFunc(command.Report.Results, lacksSet)}
 	result.Numbers = c.numbersIn(c.West, result.HasSet)
 	require.Empty(c.T, c.InKernel("cat /run/errors"), "a write has failed")

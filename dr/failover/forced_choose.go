@@ -155,6 +155,11 @@ func (f *forcedFailover) accept(t *promotion) error {
 	for _, doubt := range t.choice.Doubts {
 		t.Owner.AddDoubt(doubt)
 	}
+	if c := t.choice; c.GoesBack() && !c.IsDefault && t.needsConsent() {
+		for _, doubt := range c.DoubtsAboutPoint() {
+			t.Owner.AddDoubt(doubt)
+		}
+	}
 	return t.choice.Err
 }
 

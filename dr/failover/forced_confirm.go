@@ -240,11 +240,11 @@ func (f *forcedFailover) showVerification(t *promotion) {
 		f.Say(t, "it is unknown whether the copy has been verified: %v", t.VerificationErr)
 	case last == nil:
 		f.Say(t, "the copy has never been verified")
-	case last.Result == volume.Different:
+	case t.ReplayErr != nil:
+		f.WarnOf(t, "it is unknown whether rbd-mirror has resumed a transfer since the copy was verified: %v",
+			t.ReplayErr)
+	case last.Result != volume.Equal:
 		// That is a doubt.
-	case last.Result == volume.Outdated:
-		f.WarnOf(t, "rbd-mirror has restarted since the copy was last verified, which can damage a copy. Check the "+
-			"data before you use it")
 	case last.TrimmedBytes > 0:
 		f.Say(t, "when it was verified at %s, the only difference was that %s", last.Time.Format(time.RFC3339),
 			last.DescribeTrimmed())

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -8,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/rook-clusterset/rook-clusterset/dr/observe"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/run"
@@ -100,14 +100,14 @@ func (f *fence) remove(ctx context.Context, blockers map[string]blocker) {
 }
 
 // recordRuns notes in each pool of the side's Ceph cluster for how long its rbd-mirror has been running, so that the
-// restart doesn't cost the groups that fail over later their sets.
+// restart doesn't count against the volumes that fail over later.
 func (f *fence) recordRuns(ctx context.Context, s *volume.Side) {
 	for _, pool := range s.Cluster.Pools() {
-		if pool.RookNamespace != s.RookNamespace || !observe.HasSets(ctx, pool) {
+		if pool.RookNamespace != s.RookNamespace {
 			continue
 		}
 		if err := recordRun(ctx, pool); err != nil {
-			f.Warn("the consistency groups in pool %s that fail over later won't get their sets: %v",
+			f.Warn("this restart can raise doubts about the volumes in pool %s that fail over later: %v",
 				pool.PoolName, err)
 		}
 	}
@@ -115,15 +115,21 @@ func (f *fence) recordRuns(ctx context.Context, s *volume.Side) {
 
 func recordRun(ctx context.Context, pool *volume.Side) error {
 	const keptRuns = 8
-	evidence, err := observe.ReadEvidence(ctx, pool)
-	if err != nil {
+	started, podsErr := pool.RbdMirror().LastRestart(ctx)
+	heartbeat, _, heartbeatErr := records.Heartbeats.Get(ctx, pool, "")
+	runs, _, err := records.FencedRuns.Get(ctx, pool, "")
+	if err := cmp.Or(podsErr, heartbeatErr, err); err != nil {
 		return err
+	}
+	if heartbeat.MirrorRestarted.After(started) {
+		// The agent remembers a pod that is gone.
+		started = heartbeat.MirrorRestarted
 	}
 	// The end is compared with the times of snapshots, and the user's own clock can be far off.
 	now, err := rbd.Clock(ctx, pool.Pool().Call)
 	if err != nil {
 		return err
 	}
-	runs := append(evidence.Fenced, records.MirrorRun{Started: evidence.Restarted, Ended: now})
+	runs = append(runs, records.MirrorRun{Started: started, Ended: now})
 	return records.FencedRuns.Put(ctx, pool, "", runs[max(0, len(runs)-keptRuns):])
 }

@@ -177,13 +177,6 @@ func (t *promotion) canTransferChangeSaved() bool {
 func (f *forcedFailover) chooseAgain(ctx context.Context, t *promotion) error {
 	from, recovery := t.plannedFrom, t.Newest.Recovery
 	t.readPeer(ctx)
-	if t.choice.IsOfGroup {
-		t.Evidence, t.EvidenceErr = observe.ReadEvidence(ctx, t.Side)
-		// The new pod may not have started yet.
-		if at := f.fence.restartOf(t.Side); at.After(t.Evidence.Restarted) {
-			t.Evidence.Restarted = at
-		}
-	}
 	if err := f.examine(ctx, t); err != nil {
 		return err
 	}

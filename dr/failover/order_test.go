@@ -44,13 +44,13 @@ func TestOrderOfWrites(t *testing.T) {
 			"east: patch PersistentVolume", "west: schedule add",
 		}},
 		"a forced failover between two transfers": {protectedThen((*drtest.World).Disaster), drtest.ForceWest, []string{
-			"west: patch PersistentVolume", "west: delete Pod", "west: blocklist", "west: promote_by_force",
-			"west: schedule add",
+			"west: patch PersistentVolume", "west: set_omap", "west: delete Pod", "west: blocklist",
+			"west: promote_by_force", "west: schedule add",
 		}},
 		"a forced failover during a transfer": {protectedThen(drtest.HalfCopy), drtest.ForceWest, []string{
-			"west: patch PersistentVolume", "west: save", "west: delete Pod", "west: blocklist", "west: hide",
-			"west: note_differences", "west: promote_by_force", "west: restore", "west: reveal", "west: remove_image",
-			"west: schedule add",
+			"west: patch PersistentVolume", "west: save", "west: set_omap", "west: delete Pod", "west: blocklist",
+			"west: hide", "west: note_differences", "west: promote_by_force", "west: restore", "west: reveal",
+			"west: remove_image", "west: schedule add",
 		}},
 		"a forced failover after a demotion": {drtest.DemoteAndWriteLate, drtest.ForceDamaged, []string{
 			"west: patch PersistentVolume", "west: promote_by_force", "west: replace_snapshots",

@@ -254,7 +254,7 @@ func TestTransferAfterARestartIsNotCoveredByWhatWestHadSeen(t *testing.T) {
 		w.RestartMirrorPod()
 		g.Round()
 		w.Disaster()
-		require.Contains(t, w.Command().Must(drtest.ForceWest), "because rbd-mirror has restarted")
+		require.Contains(t, w.Command().Must(drtest.ForceWest), "because rbd-mirror has restarted during")
 		w.West.RequireInstant(kept, "the kept set")
 	})
 }

@@ -99,7 +99,7 @@ func TestEveryCutLeavesAGroupOneInstantOrADoubt(t *testing.T) {
 			w.Disaster()
 			c := w.Command()
 			if err := drtest.ForceWest(c); err != nil {
-				require.ErrorContains(t, err, "--accept=no-set", "seed %d", seed)
+				require.Regexp(t, "--accept=(no-set|unverified)", err.Error(), "seed %d", seed)
 				return
 			}
 			withSet++
@@ -198,7 +198,7 @@ func TestForceOnlyOffersTheNewestCopiesInAGap(t *testing.T) {
 			newest := g.StallSet("two")
 			g.RestartMirrorPod()
 			return drtest.Instant{"a": newest}
-		}, "rbd-mirror has restarted since its last set"},
+		}, "rbd-mirror has restarted during a transfer"},
 		"a user snapshot has come before the next set": {func(g *drtest.Group) drtest.Instant {
 			g.East.RBD("snap create pool/%s@s", drtest.ImageOf("a"))
 			return drtest.Instant{"a": g.StallSet("two")}
@@ -226,7 +226,8 @@ func TestForceOnlyOffersTheNewestCopiesInAGap(t *testing.T) {
 				want := g.NextSet("one")
 				maps.Copy(want, c.change(g))
 				w.Disaster()
-				require.Contains(t, w.Command().Must(drtest.ForceWithoutSet), c.want)
+				command := w.Command().Accepting(volume.NoSetDoubt, volume.UnverifiedDoubt)
+				require.Contains(t, command.Must(drtest.ForceWest), c.want)
 				w.West.RequireInstant(want, "the newest copy")
 			})
 		})

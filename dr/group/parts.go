@@ -38,39 +38,19 @@ type Part struct {
 	IsTemporary bool
 }
 
-// Evidence is what decides whether a copy holds the sets that its label names. Most of it is about the starts of
-// rbd-mirror. A daemon that is killed during a transfer can replace the transfer's snapshot with one that has a part of
-// the new data, or can skip an object.
+// Evidence is what decides whether a copy holds the sets that its label names.
 type Evidence struct {
-	// Restarted is when the daemon last started or was killed.
-	Restarted time.Time
-	// Fenced are the runs of the daemon that forced failovers have ended, from the oldest to the newest. Such a restart
-	// doesn't count against the snapshots from before it, so that the namespaces which fail over later keep their sets.
-	Fenced []records.MirrorRun
-	// Failed is when the daemon was last seen to have given up on this copy. Its next attempt is like a restart.
-	Failed time.Time
-	// Seen is what the volume agent has already proved. No later event can undo that, except for a transfer.
+	// Torn is as in records.Replay.
+	Torn uint64
+	// Seen is what the volume agent has proved while it could read the original.
 	Seen records.SeenSets
 	// Original is the image in the primary cluster, or zero. Its snapshots have their times by the label's clock.
 	Original rbd.Image
 }
 
-// hasRunSince returns whether the same daemon has been copying since a time, and has created the snapshot.
-func (e Evidence) hasRunSince(since time.Time, s rbd.Snapshot) bool {
-	for _, run := range e.Fenced {
-		if !rbd.ParseTime(s.Timestamp).After(run.Ended) {
-			return run.Started.Before(since) && (e.Failed.Before(since) || e.Failed.After(run.Ended))
-		}
-	}
-	return e.Restarted.Before(since) && e.Failed.Before(since)
-}
-
 // hasSeen returns whether the agent has found a set in the copy, and no transfer has begun or ended since.
 func (e Evidence) hasSeen(i rbd.Image, set time.Time) bool {
-	present := Witness(i, nil)
-	isUnchanged := e.Seen.ImageID == present.ImageID && e.Seen.Snapshot == present.Snapshot &&
-		e.Seen.IsComplete == present.IsComplete
-	return isUnchanged && slices.ContainsFunc(e.Seen.Sets, set.Equal)
+	return e.Seen.Describes(i) && slices.ContainsFunc(e.Seen.Sets, set.Equal)
 }
 
 // takenAt returns when the original took the snapshot that a copy has received, or else when its transfer began.
@@ -107,20 +87,20 @@ func PartsOf(i rbd.Image, namespace string, e Evidence) []Part {
 	}
 	last := i.NewestNonOrphan()
 	switch {
-	case received.id.IsZero() || !e.hasRunSince(began, last) && !e.hasSeen(i, received.id):
+	case received.id.IsZero():
 		return nil
-	case i.IsHalfCopied() && i.CanTransferChangeItsSnapshot():
+	case i.IsHalfCopied() && (last.ID <= e.Torn || i.CanTransferChangeItsSnapshot()):
 		return nil
 	case i.IsHalfCopied():
 		return []Part{part(received, last.ID)}
 	case last.ID != complete.ID:
 		return nil
 	}
-	// The times of restarts are by this cluster's clock, so what the primary's is known to be ahead is taken off.
+	// The image was created by this cluster's clock, so what the primary's is known to be ahead is taken off.
 	since := before.at.Add(-max(0, received.at.Sub(began)))
 	// The snapshot of a first copy is empty, whatever the primary believes the standby to have had.
-	isProved := rbd.ParseTime(i.Created).Before(since) && e.hasRunSince(since, last) || e.hasSeen(i, before.id)
-	if before.id.IsZero() || !isProved || len(i.UserSnapshots) > label.UserSnapshots {
+	isProved := rbd.ParseTime(i.Created).Before(since) || e.hasSeen(i, before.id)
+	if before.id.IsZero() || !isProved || complete.ID <= e.Torn || len(i.UserSnapshots) > label.UserSnapshots {
 		return []Part{part(received, rbd.Head)}
 	}
 	return []Part{part(before, complete.ID), part(received, rbd.Head)}

@@ -160,22 +160,6 @@ func TestScheduleTakesOverFromAKilledAgentAndIsNeverTakenForASet(t *testing.T) {
 func TestGapEndsWithASetThatDoesNotWaitForItsInterval(t *testing.T) {
 	for name, begin := range map[string]func(*drtest.Group){
 		"an admin takes a snapshot": func(g *drtest.Group) { g.MirrorAll("b") },
-		"rbd-mirror restarts before the agent has seen the set": func(g *drtest.Group) {
-			g.MustTakeSet()
-			g.AwaitCopies(g.Names...)
-			g.RestartMirrorPod()
-		},
-		"rbd-mirror gives up on a copy for a while": func(g *drtest.Group) {
-			g.MustTakeSet()
-			g.AwaitCopies(g.Names...)
-			g.Model.Edit(func() {
-				g.Model.West.IsMirrorStopped = true
-				g.Model.West.Images[drtest.ImageOf("b")].Report = rbd.Report{State: "up+error"}
-			})
-			g.OfWest.RunRound()
-			require.NoError(t, g.West.StartMirror(t.Context()))
-			time.Sleep(time.Second)
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {

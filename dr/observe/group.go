@@ -3,7 +3,6 @@ package observe
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/group"
@@ -96,27 +95,10 @@ func LastSet(ctx context.Context, s *volume.Side) (records.LastSet, error) {
 	return records.LastSets.Lookup(stored, s.ImageName), err
 }
 
-// Evidence is like ReadEvidence, but only reads each pool once.
-func Evidence(ctx context.Context, s *volume.Side) (group.Evidence, error) {
-	evidence, err := Once(s, "restarts for "+s.PoolName,
-		func() (group.Evidence, error) { return ReadEvidence(ctx, s) })
-	stored, recordsErr := Omap(ctx, s, records.Images.Object)
-	record := records.Images.Lookup(stored, s.ImageName).Group
-	evidence.Failed, evidence.Seen = record.Failed, record.Seen
-	return evidence, cmp.Or(err, recordsErr)
-}
-
-// ReadEvidence returns what the cluster of a copy knows about the sets in it, apart from the original.
-func ReadEvidence(ctx context.Context, s *volume.Side) (group.Evidence, error) {
-	last, err := s.RbdMirror().LastRestart(ctx)
-	// The agent remembers a pod that is gone.
-	heartbeat, _, heartbeatErr := records.Heartbeats.Get(ctx, s, "")
-	fenced, _, fencedErr := records.FencedRuns.Get(ctx, s, "")
-	record, _, recordErr := records.Images.Get(ctx, s, s.ImageName)
-	return group.Evidence{
-		Restarted: latest(last, heartbeat.MirrorRestarted), Fenced: fenced, Failed: record.Group.Failed,
-		Seen: record.Group.Seen,
-	}, cmp.Or(err, heartbeatErr, fencedErr, recordErr)
+// SeenSets returns the sets that the volume agent has found in the side's copy. It only reads each pool once.
+func SeenSets(ctx context.Context, s *volume.Side) (records.SeenSets, error) {
+	stored, err := Omap(ctx, s, records.Images.Object)
+	return records.Images.Lookup(stored, s.ImageName).Group.Seen, err
 }
 
 // Parts returns the parts of sets that the side's copy holds. original can be zero.
@@ -124,18 +106,11 @@ func Parts(ctx context.Context, s *volume.Side, original rbd.Image) ([]group.Par
 	if s.Image.SetLabel == "" {
 		return nil, nil
 	}
-	evidence, err := Evidence(ctx, s)
-	if err != nil {
+	replay, replayErr := Replay(ctx, s, s.Image, original, nil)
+	seen, err := SeenSets(ctx, s)
+	if err := cmp.Or(replayErr, err); err != nil {
 		return nil, err
 	}
-	if evidence.Original = original; s.Image.Report.IsError() {
-		evidence.Failed = time.Now()
-	}
+	evidence := group.Evidence{Torn: replay.Torn, Seen: seen, Original: original}
 	return group.PartsOf(s.Image, s.Owner.Key.Namespace, evidence), nil
-}
-
-// HasSets returns whether the side's pool may have copies with sets, which takes a volume agent.
-func HasSets(ctx context.Context, pool *volume.Side) bool {
-	_, hasAgent, _ := records.Heartbeats.Get(ctx, pool, "")
-	return hasAgent
 }

@@ -1,8 +1,6 @@
 package observe
 
 import (
-	"time"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/pvc"
@@ -47,11 +45,12 @@ type Site struct {
 	IsDisconnected bool
 	// WayErr refuses a primary image that can't be mirrored to the other cluster, because the way back is closed.
 	WayErr error
-	// MirrorState is what the pods of this cluster's rbd-mirror show, and MirrorRestarted is when one last started or
-	// was killed. Like the guard, they are only read where the image isn't primary.
-	MirrorState     rbdmirror.State
-	MirrorRestarted time.Time
-	NotChecked      []volume.Subject
+	// MirrorState is what the pods of this cluster's rbd-mirror show. Like the guard, it is only read where the image
+	// isn't primary.
+	MirrorState rbdmirror.State
+	// Replay says whether a resumed transfer can have damaged the image.
+	Replay     records.Replay
+	NotChecked []volume.Subject
 	// Remap is nil unless the image is primary, and has had a mapping without the settings that mirroring needs.
 	Remap *records.Remap
 

@@ -52,12 +52,6 @@ func Clients(ctx context.Context, s *volume.Side) ([]rbd.Client, error) {
 	return clients, s.Cluster.Unreadable("list its clients", err)
 }
 
-// MirrorWatchers returns the mirror daemons that have the image open.
-func MirrorWatchers(ctx context.Context, s *volume.Side) ([]rbd.Client, error) {
-	clients, err := Clients(ctx, s)
-	return volume.Filter(clients, func(c rbd.Client) bool { return c.IsMirror }), err
-}
-
 // CheckNoClient returns a pending error while a client other than a mirror daemon has the image open.
 func CheckNoClient(ctx context.Context, s *volume.Side) error {
 	clients, err := Clients(ctx, s)

@@ -129,6 +129,7 @@ func readRest(ctx context.Context, o *Observation, namesakes []*volume.Volume) {
 		}
 	}
 	if o.Release != nil {
+		readReplays(ctx, o)
 		o.IsSuperseded = o.Volume.IsSuperseded(namesakes)
 		return
 	}
@@ -159,6 +160,7 @@ func readRest(ctx context.Context, o *Observation, namesakes []*volume.Volume) {
 	}
 	countMembers(o)
 	readVerification(ctx, o)
+	readReplays(ctx, o)
 }
 
 // readWay sets WayErr. Reading a pool's peers starts a process, which the volume agent saves while the copy is being
@@ -198,12 +200,9 @@ func readUsers(ctx context.Context, d Direction) {
 
 // readMirror reads the pods of the site's rbd-mirror, or else takes the word of the site's agent for them.
 func readMirror(ctx context.Context, s *Site) {
-	// A pod that has been deleted leaves no trace, except in the heartbeat.
-	s.MirrorRestarted = s.Agent.MirrorRestarted
 	if s.HasAPI() {
 		s.MirrorState = DaemonState(ctx, s.Side)
-		if restarted, err := LastRestart(ctx, s.Side); err == nil {
-			s.MirrorRestarted = latest(s.MirrorRestarted, restarted)
+		if _, err := LastRestart(ctx, s.Side); err == nil {
 			return
 		}
 	}

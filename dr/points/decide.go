@@ -17,10 +17,7 @@ type baseline struct {
 	imageID string
 	// newest is the copy's newest snapshot, which can be incomplete.
 	newest rbd.Snapshot
-	// watchers are the mirror daemons that had the copy open. If one of them opens the image again during a transfer,
-	// it can replace that transfer's snapshot with one that already has a part of the new data.
-	watchers []rbd.Client
-	// wasVerified is the result of IsVerified.
+	// wasVerified is as in Volume.IsVerified.
 	wasVerified bool
 }
 
@@ -72,18 +69,6 @@ func hasUserSnapshotBetween(original, copied rbd.Image, previous, s rbd.Snapshot
 		slices.ContainsFunc(copied.UserSnapshots, wasRemoved)
 }
 
-// IsVerified returns whether nothing is known to have damaged a copy. last is the result of its last verification, or
-// nil. created is when the copy was created, and restarted is when its rbd-mirror last started.
-func IsVerified(last *volume.Verification, created, restarted time.Time) bool {
-	switch {
-	case last != nil && last.Result == volume.Different:
-		return false
-	case !restarted.After(created):
-		return true
-	}
-	return last != nil && last.Result == volume.Equal && last.Time.After(restarted)
-}
-
 // needsPoint returns whether a volume whose newest regular point is from last should get one for the data of this
 // time. The periods are aligned with the clock, so all volumes with the same schedule get their points from the same
 // snapshots.
@@ -95,7 +80,7 @@ func (p Policy) needsPoint(last, data time.Time) bool {
 func (p Policy) patience() time.Duration { return min(p.apart()/2, 30*time.Minute) }
 
 // maxAge is the age that a volume's newest point never reaches while all is well. The data of a point is up to two
-// snapshot intervals old when it is taken, and a restart of rbd-mirror costs one more. A snapshot interval that is too
+// snapshot intervals old when it is taken, and a resumed transfer costs one more. A snapshot interval that is too
 // long for the annotation is no excuse. The default makes do with it, as long as it allows for its longest period.
 func (p Policy) maxAge(interval time.Duration) time.Duration {
 	const margin = 15 * time.Minute
@@ -156,7 +141,8 @@ func (s *subject) dueCandidate() (candidate, bool) {
 	if i := slices.IndexFunc(s.Parts, func(part group.Part) bool { return part.Snapshot == next.snapshot }); i >= 0 {
 		next.time = s.Parts[i].Time
 	}
-	return next, exists && s.memory.baseline.imageID != "" && s.policy.needsPoint(s.points.lastRegular(), next.time)
+	isCertain := exists && s.memory.baseline.imageID != "" && next.snapshot > s.Torn
+	return next, isCertain && s.policy.needsPoint(s.points.lastRegular(), next.time)
 }
 
 // chooseAll returns the points to take in this round, from the most overdue to the least. Each batch is either one

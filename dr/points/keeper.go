@@ -32,9 +32,12 @@ type Volume struct {
 	IsPrimary bool
 	// PrimarySince is when the agent first saw that.
 	PrimarySince time.Time
-	// Verification is the last result for the copy, or nil. IsVerified is the result of the function of that name.
+	// Verification is the last result for the copy, or nil. IsVerified is true unless that has found damage, or a
+	// resumed transfer still has to be compared.
 	Verification *volume.Verification
 	IsVerified   bool
+	// Torn is as in records.Replay.
+	Torn uint64
 	// PeerImages are all mirrored images in the original's pool, by name. The volumes of a pool share them.
 	PeerImages map[string]rbd.Image
 	// Interval is the time between two mirror snapshots.
@@ -262,14 +265,9 @@ func followCopies(ctx context.Context, subjects []*subject, now time.Time) {
 // updateBaseline notes the present state of a copy, unless it is still a first copy.
 func (s *subject) updateBaseline(ctx context.Context) {
 	s.memory.baseline = baseline{}
-	// The image is read after its watchers, so that they were there before any later snapshot.
-	watchers, err := observe.MirrorWatchers(ctx, s.To)
-	if err != nil || len(watchers) == 0 {
-		return
-	}
 	i, err := observe.DescribeImage(ctx, s.To, s.To.PoolName, s.To.ImageName)
 	if complete, _ := i.NewestComplete(); err == nil && complete.IsCompleteCopy() {
-		s.memory.baseline = baseline{imageID: i.ID, newest: i.Newest(), watchers: watchers, wasVerified: s.IsVerified}
+		s.memory.baseline = baseline{imageID: i.ID, newest: i.Newest(), wasVerified: s.IsVerified}
 	}
 }
 
@@ -336,7 +334,7 @@ func (s *subject) state(now time.Time) State {
 			duration.HumanDuration(age), duration.HumanDuration(s.Interval))
 	default:
 		state.Problem = obstacle.Refuse("no recovery point has been taken for %s. A point needs two mirror snapshots "+
-			"in a row that arrive without a restart of rbd-mirror, a shrink or a user snapshot between them",
+			"in a row that arrive without a resumed transfer, a shrink or a user snapshot between them",
 			duration.HumanDuration(age))
 	}
 	return state

@@ -199,7 +199,7 @@ func TestNoPointIsTakenFromDataThatIsUncertain(t *testing.T) {
 	for name, before := range map[string]func(*drtest.History){
 		"a shrink":        func(h *drtest.History) { h.East.RBD("resize pool/%s --size=512K", drtest.ImageOf("a")) },
 		"a user snapshot": func(h *drtest.History) { h.East.RBD("snap create pool/%s@s", drtest.ImageOf("a")) },
-		"a restart of rbd-mirror": func(h *drtest.History) {
+		"a restart of rbd-mirror that the agent can't tell from a resumed transfer": func(h *drtest.History) {
 			require.NoError(h.T, h.West.RestartMirror(h.T.Context()))
 		},
 		"a restart of the agent": func(h *drtest.History) { h.OfWest = h.NewAgent(h.West, h.East) },
@@ -220,7 +220,7 @@ func TestNoPointIsTakenFromDataThatIsUncertain(t *testing.T) {
 	}
 }
 
-func TestPointsAreUnverifiedFromARestartUntilTheNextEqual(t *testing.T) {
+func TestPointsAreUnverifiedFromAResumedTransferUntilTheNextEqual(t *testing.T) {
 	drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
 		h := w.WithPoints("9x1s", "a")
 		h.Advance("second")
@@ -241,8 +241,8 @@ func TestPointsAreUnverifiedFromARestartUntilTheNextEqual(t *testing.T) {
 		for _, p := range w.West.PointsOf("a") {
 			marks = append(marks, p.IsUnverified)
 		}
-		// No verification came before the damage, and the fourth point is from during the repair.
-		require.Equal(t, []bool{true, true, true, true, false}, marks)
+		// No verification came before the damage, and the third point is from during the repair.
+		require.Equal(t, []bool{true, true, true, false}, marks)
 		requireExactPoints(h, "a")
 	})
 }

@@ -84,9 +84,6 @@ func (k *Keeper) take(ctx context.Context, batch []choice, room *ledger, now tim
 	}
 	return k.forEachLocked(ctx, sides, func(ctx context.Context, r *run.Runner, i int) error {
 		c := batch[i]
-		if err := c.checkBaseline(ctx); err != nil {
-			return err
-		}
 		p, err := c.describe(ctx, now)
 		if err != nil {
 			return err
@@ -98,24 +95,6 @@ func (k *Keeper) take(ctx context.Context, batch []choice, room *ledger, now tim
 		}
 		return err
 	})
-}
-
-// checkBaseline returns a pending error if rbd-mirror has opened the image again since the baseline. A part of a set
-// doesn't need one, because package group only names the parts that no restart can have changed.
-func (c choice) checkBaseline(ctx context.Context) error {
-	if !c.set.IsZero() {
-		return nil
-	}
-	watchers, err := observe.MirrorWatchers(ctx, c.To)
-	if err != nil {
-		return err
-	}
-	if slices.Equal(watchers, c.memory.baseline.watchers) {
-		return nil
-	}
-	c.memory.ready = time.Time{}
-	c.updateBaseline(ctx)
-	return obstacle.Pending("rbd-mirror has restarted")
 }
 
 // describe returns the record of the point, without what depends on the room.

@@ -45,6 +45,9 @@ type Image struct {
 	UserSnapshots []UserSnapshot `json:"user_snapshots"`
 	// Report is only set for a mirrored image that isn't primary.
 	Report Report `json:"report"`
+	// Watchers identifies the clients that have a copy open, which is normally only rbd-mirror. It is read after the
+	// snapshots, and changes whenever the daemon opens the image again.
+	Watchers []string `json:"watchers,omitempty"`
 	// Progress is the number of the last object that an unfinished transfer has recorded as copied, or else zero.
 	Progress uint64 `json:"progress,omitempty"`
 	// Restrictions are as the image has them, so they aren't sanitized.

@@ -49,6 +49,9 @@ type Versions struct {
 	// that read as zeros because none of their objects exists. A version changes with every write, even one that Ceph
 	// doesn't list as a difference between two snapshots. Versions from different clusters can't be compared.
 	Sets map[int64]string `json:"sets"`
+	// Written has the Unix time of the last write to each of those sets, by the clock of the client that wrote it. It
+	// omits a set that has no object of its own.
+	Written map[int64]int64 `json:"written"`
 	// End is the number of the first set after the range. At the end of the image, it is the number of all sets.
 	End int64 `json:"end"`
 	// HasMap is true if a valid object map has decided which objects exist.

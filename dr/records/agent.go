@@ -66,6 +66,8 @@ type Image struct {
 	PointsProblem    string `json:"pointsProblem,omitempty"`
 	CannotKeepPoints bool   `json:"cannotKeepPoints,omitempty"`
 	Group            Group  `json:"group,omitzero"`
+	// Replay is zero in format 3.
+	Replay Replay `json:"replay,omitzero"`
 }
 
 // PointLoss says when a volume begins to lose recovery points after its promotion.

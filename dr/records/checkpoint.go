@@ -19,9 +19,6 @@ type Checkpoint struct {
 	Images [2]string `json:"images"`
 	// Snapshot is the ID of the newest mirror snapshot that the original had at the beginning.
 	Snapshot uint64 `json:"snapshot"`
-	// MirrorRestarted is the last restart of the copy's rbd-mirror that was known at the beginning. It is by the clock
-	// of the copy's cluster, so it can't be compared with Began.
-	MirrorRestarted time.Time `json:"mirrorRestarted,omitzero"`
 	// Supersedes is the Time of the result that the original's cluster had at the beginning, or zero if it had none.
 	Supersedes time.Time `json:"supersedes,omitzero"`
 	// The other fields become those of the Verification. DifferentBytes doesn't include repaired damage.
@@ -29,13 +26,16 @@ type Checkpoint struct {
 	DamageSeen     time.Time `json:"damageSeen,omitzero"`
 	DifferentBytes int64     `json:"differentBytes,omitempty"`
 	TrimmedBytes   int64     `json:"trimmedBytes,omitempty"`
+	Coverage       Coverage  `json:"coverage,omitzero"`
 }
 
 // NewCheckpoint returns the checkpoint of a verification that begins now. The side From has the original.
 func NewCheckpoint(p volume.Pair, now time.Time) Checkpoint {
+	received, _ := p.To.Image.NewestComplete()
 	return Checkpoint{
 		Began: now.UTC(), TotalBytes: p.To.Image.Size,
 		Images: [2]string{p.From.Image.ID, p.To.Image.ID}, Snapshot: p.From.Image.Newest().ID,
+		Coverage: Coverage{Snapshot: received.Namespace.PrimaryID, Began: now.UTC()},
 	}
 }
 

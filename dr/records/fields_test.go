@@ -24,6 +24,8 @@ import (
 var retired = []string{
 	// Format 2 announced the last three sets to the other agent, which kept them as recovery points. Those stay usable.
 	"omap rook-clusterset.records, key sets/*",
+	// Up to format 3, any restart of rbd-mirror ended a verification. A resumed transfer still ends such a checkpoint.
+	"omap rook-clusterset.verifications, key checkpoint/*: /mirrorRestarted",
 }
 
 // Many fields are only stored in rare situations, or only show in a message, so the scenarios wouldn't miss them.

@@ -36,10 +36,16 @@ type SeenSets struct {
 	Sets []time.Time `json:"sets"`
 }
 
+// Describes returns whether no transfer has begun or ended in the copy since the sets were seen.
+func (s SeenSets) Describes(i rbd.Image) bool {
+	last := i.NewestNonOrphan()
+	return s.ImageID == i.ID && s.Snapshot == last.ID && s.IsComplete == last.Namespace.Complete
+}
+
 // Group is what the volume agent of a cluster knows about the consistency group of a volume.
 type Group struct {
-	// Annotation is the value of ConsistencyGroupAnnotation in that cluster. Except for Failed and Seen, the other
-	// fields are only set for a volume that is in a group.
+	// Annotation is the value of ConsistencyGroupAnnotation in that cluster. Except for Seen, the other fields
+	// are only set for a volume that is in a group.
 	Annotation string `json:"annotation,omitempty"`
 
 	// Where the volume is primary, Refusal says why it can't be in a set until somebody acts. Skipped says why the last
@@ -51,7 +57,7 @@ type Group struct {
 	// part of that. Since is when the volume began to wait for sets, or last lost its newest one.
 	NewestSet time.Time `json:"newestSet,omitzero"`
 	Since     time.Time `json:"since,omitzero"`
-	// Failed is when rbd-mirror was last seen to report an error for the copy.
+	// Failed is only written in format 3, where it stands for Replay.Failed.
 	Failed time.Time `json:"failed,omitzero"`
 	Seen   SeenSets  `json:"seen,omitzero"`
 }

@@ -14,8 +14,8 @@ type PointSummary struct {
 	Image string `json:"image"`
 	// DataTime is when the volume had the point's data. It is only an upper bound for a discarded state.
 	rbd.DataTime
-	// IsUnverified is true if the copy may have been damaged when it had this data, because rbd-mirror had restarted
-	// since the last verification, or that verification had found damage.
+	// IsUnverified is true if the copy may have been damaged when it had this data, because a resumed transfer hadn't
+	// been compared yet, or the last verification had found damage.
 	IsUnverified bool `json:"unverified,omitempty"`
 	// IsDamaged is true if the point is unverified because a verification has found damage that it can have.
 	IsDamaged bool `json:"damaged,omitempty"`

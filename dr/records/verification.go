@@ -23,6 +23,9 @@ type Verification struct {
 	// DamageSeen is when the comparison last saw damage, even if that has been repaired since. It is zero if it saw
 	// none.
 	DamageSeen time.Time `json:"damageSeen,omitzero"`
+	// Coverage is that of the last comparison. If that was partial and has left the copy equal, Time and DataTime are
+	// still those of the last whole one.
+	Coverage Coverage `json:"coverage,omitzero"`
 }
 
 // AsOf returns the time that decides which of two records is newer. Damage counts from when it was seen, so that it

@@ -90,8 +90,8 @@ type rehearsedVolume struct {
 	// throwaway is the clone with its objects.
 	throwaway *volume.Side
 	record    records.Rehearsal
-	// watchers are the mirror daemons that had the copy open before the first snapshot.
-	watchers []rbd.Client
+	// replay describes the copy before the first snapshot.
+	replay records.Replay
 	// snapshots are the ones that the command has taken.
 	snapshots []rbd.Snapshot
 	// choice is what a forced failover would give the volume.
@@ -299,11 +299,11 @@ func checkCanClone(ctx context.Context, s *volume.Side) error {
 
 // noteWatchers returns a pending error until rbd-mirror has the copy open.
 func (r rehearser) noteWatchers(ctx context.Context, v *rehearsedVolume) error {
-	var err error
-	if v.watchers, err = observe.MirrorWatchers(ctx, v.To); err != nil {
+	if err := observe.ReadImage(ctx, v.To); err != nil {
 		return err
 	}
-	if len(v.watchers) == 0 {
+	v.replay = records.FollowReplay(records.Image{}, records.Look{Time: time.Now(), Image: v.To.Image})
+	if len(v.replay.Watchers) == 0 {
 		return observe.TransferPendingError(ctx, v.Pair, "isn't receiving the volume")
 	}
 	return nil
@@ -350,13 +350,7 @@ func (r rehearser) clone(ctx context.Context, v *rehearsedVolume) error {
 	case err != nil || r.DryRun:
 		return err
 	}
-	// If rbd-mirror opens the image again early in a transfer, it replaces the snapshot of that transfer with one that
-	// already has a part of the new data.
-	watchers, err := observe.MirrorWatchers(ctx, v.To)
-	if err != nil {
-		return err
-	}
-	if !slices.ContainsFunc(watchers, func(c rbd.Client) bool { return slices.Contains(v.watchers, c) }) {
+	if snapshot.ID <= v.replay.Follow(records.Look{Time: time.Now(), Image: v.To.Image}).Torn {
 		return obstacle.Refuse("rbd-mirror in %s has restarted in the meantime, so the snapshot may be half-copied. "+
 			"Run this command again", s.Cluster.Name)
 	}

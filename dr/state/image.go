@@ -8,6 +8,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
+	"github.com/rook-clusterset/rook-clusterset/dr/records"
 	"github.com/rook-clusterset/rook-clusterset/dr/volume"
 )
 
@@ -66,10 +67,6 @@ func (l *Listing) checkCopy() error {
 // TimeOfCopy returns the time of the image's newest complete copy, or zero if it has none. After an interrupted forced
 // failover, rbd-mirror no longer reports that time, so it comes from the annotation.
 func (l *Listing) TimeOfCopy() rbd.DataTime {
-	var peer rbd.Image
-	if l.Peer != nil {
-		peer = l.Peer.Image
-	}
 	complete, exists := l.Image.NewestComplete()
 	if !exists {
 		return rbd.DataTime{}
@@ -77,7 +74,7 @@ func (l *Listing) TimeOfCopy() rbd.DataTime {
 	if stopped, isKnown := l.TimeOfPlannedStop(); isKnown {
 		return rbd.DataTime{Time: stopped}
 	}
-	found := *l.Image.DataTime(peer)
+	found := *l.Image.DataTime(l.original())
 	if earlier := l.LastForcedFailover(); earlier != nil && earlier.Snapshot == complete.ID && found.IsUpperBound {
 		return earlier.Data
 	}
@@ -89,6 +86,10 @@ func (l *Listing) TimeOfCopy() rbd.DataTime {
 func (l *Listing) Examine(ctx context.Context) error {
 	if !l.Image.Exists() {
 		return l.examineTrash(ctx)
+	}
+	if l.Replay.ImageID == l.Image.ID && !l.Image.IsPrimary() {
+		l.Replay = l.Replay.Follow(
+			records.Look{Time: time.Now(), Image: l.Image, Original: l.original(), Verification: l.verified})
 	}
 	if l.noteImage(); l.Newest.Source == HalfCopy {
 		complete, _ := l.Image.NewestComplete()
@@ -108,6 +109,6 @@ func (l *Listing) Examine(ctx context.Context) error {
 			l.Newest.Set = time.Time{}
 		}
 	}
-	l.judge(ctx, l.Image)
+	l.judge(l.Image)
 	return nil
 }

@@ -63,7 +63,7 @@ func List(ctx context.Context, listings []*Listing, other *volume.Inventory) ([]
 		// The user is warned of the members that are left out anyway, so one that can't be read doesn't count.
 		if observe.ReadImage(ctx, l.Side) == nil && l.Image.Exists() {
 			l.rereadPV(ctx)
-			l.readEvidence(ctx, l.Image)
+			l.readReplay(ctx, l.Image)
 			l.noteImage()
 			l.isManaged = obstacle.IsRefused(l.CheckUnmanaged(ctx))
 		}
@@ -198,9 +198,9 @@ func (l *Listing) readNewest(ctx context.Context) error {
 			l.Interrupted = saved.Point
 		}
 	}
-	l.readEvidence(ctx, l.Image)
+	l.readReplay(ctx, l.Image)
 	l.noteImage()
-	l.judge(ctx, l.Image)
+	l.judge(l.Image)
 	return nil
 }
 
@@ -214,32 +214,33 @@ func (l *Listing) readVerification(ctx context.Context, verified rbd.Image) {
 		sides = append(sides, l.Peer)
 	}
 	l.Verification, l.VerificationErr = nil, nil
-	last := records.NewestVerification(sides, func(s *volume.Side) records.Verification {
+	l.verified = records.NewestVerification(sides, func(s *volume.Side) records.Verification {
 		stored, err := observe.Omap(ctx, s, records.Verifications.Object)
 		l.VerificationErr = errors.Join(l.VerificationErr, err)
 		return records.Verifications.Lookup(stored, s.ImageName)
 	}, time.Now())
-	if last == nil {
-		return
-	}
-	if l.Verification = &last.Verification; last.Result != volume.Equal {
-		return
-	}
-	if restarted, err := observe.LastRestart(ctx, l.Side); err != nil || restarted.After(last.Time) {
-		last.Result = volume.Outdated
+	if l.verified != nil {
+		l.Verification = new(l.verified.Verification)
 	}
 }
 
-// judge adds to Newest what the last verification and the restarts of rbd-mirror mean for it.
-func (l *Listing) judge(ctx context.Context, verified rbd.Image) {
+// judge adds to Newest what the last verification and a resumed transfer mean for it.
+func (l *Listing) judge(verified rbd.Image) {
 	if !l.Newest.Exists() || verified.IsPrimary() && !verified.IsHidden {
 		return
 	}
-	restarted, err := observe.LastRestart(ctx, l.Side)
-	isVerified := points.IsVerified(l.Verification, rbd.ParseTime(verified.Created), restarted)
-	l.Newest.IsUnverified = err != nil || l.Newest.MayBeTorn() || !isVerified
-	// The user has decided about the data of a primary image before.
-	if last := l.Verification; !verified.IsPrimary() && last != nil && last.Result == volume.Different {
+	last, isSuspect := l.Verification, l.Replay.IsDataSuspect()
+	isDamaged := last != nil && last.Result == volume.Different
+	l.Newest.IsUnverified = l.ReplayErr != nil || l.Newest.MayBeTorn() || isSuspect || isDamaged
+	if last != nil && !isDamaged && (isSuspect || l.ReplayErr != nil) {
+		last.Result = volume.Outdated
+	}
+	switch {
+	case verified.IsPrimary():
+		// The user has decided about its data before.
+	case isDamaged:
 		l.Newest.Doubts = []volume.Doubt{{Kind: volume.DamagedDoubt, Text: last.DescribeDamage()}}
+	case isSuspect:
+		l.Newest.Doubts = []volume.Doubt{unverifiedDoubt()}
 	}
 }

@@ -21,26 +21,41 @@ import (
 // This file chooses the set of a consistency group. A volume's part of it is its newest state, the state before that in
 // a snapshot of the copy, or a recovery point.
 
-// readEvidence reads what noteSets needs for a copy.
-func (l *Listing) readEvidence(ctx context.Context, copied rbd.Image) {
-	if copied.SetLabel == "" || copied.IsPrimary() {
+// readReplay reads what is known about the transfers into a copy, and what noteSets needs.
+func (l *Listing) readReplay(ctx context.Context, copied rbd.Image) {
+	if copied.IsPrimary() {
 		return
 	}
-	l.Evidence, l.EvidenceErr = observe.Evidence(ctx, l.Side)
+	l.Replay, l.ReplayErr = observe.Replay(ctx, l.Side, copied, l.original(), l.verified)
+	if copied.SetLabel == "" {
+		return
+	}
+	// This has the same error as the Replay.
+	l.seen, _ = observe.SeenSets(ctx, l.Side)
 	versions, _ := observe.CephVersions(ctx, l.Side)
 	l.lags = len(versions) > 0 && versions[len(versions)-1].Major <= rbd.LastLaggingRelease
 }
 
+// original returns the image in the other cluster, or zero.
+func (l *Listing) original() rbd.Image {
+	if l.Peer == nil {
+		return rbd.Image{}
+	}
+	return l.Peer.Image
+}
+
+// partsIn returns the parts of sets that a copy holds if its snapshots up to this ID are torn.
+func (l *Listing) partsIn(copied rbd.Image, torn uint64) []group.Part {
+	return group.PartsOf(copied, l.Claim.Namespace, group.Evidence{Torn: torn, Seen: l.seen, Original: l.original()})
+}
+
 // noteSets marks the newest state of a copy if it is a part of a set, and sets SetBefore.
 func (l *Listing) noteSets(copied rbd.Image) {
-	if l.EvidenceErr != nil {
+	if l.ReplayErr != nil {
 		return
 	}
-	if l.Peer != nil {
-		l.Evidence.Original = l.Peer.Image
-	}
 	l.members = ""
-	for _, part := range group.PartsOf(copied, l.Claim.Namespace, l.Evidence) {
+	for _, part := range l.partsIn(copied, l.Replay.Torn) {
 		at := rbd.DataTime{Time: part.Time, IsUpperBound: part.IsUpperBound}
 		switch l.members = part.Members; {
 		case part.IsNewest && l.Newest.Time.ClockAheadSeconds > 0:
@@ -50,6 +65,7 @@ func (l *Listing) noteSets(copied rbd.Image) {
 		case l.lags && l.Image.Exists():
 			p := records.Point{Image: fmt.Sprintf("%s@%d", l.ImageName, part.Snapshot), DataTime: at, Set: part.Set}
 			p.Kept = rbd.Kept{ID: copied.ID, Snapshot: part.Snapshot, ParentSnapshot: part.Snapshot, Size: copied.Size}
+			p.IsUnverified = l.Replay.Suspicion.Exists()
 			l.SetBefore = l.stateOf(p)
 			l.SetBefore.IsInCopy = true
 		}
@@ -149,17 +165,21 @@ func preferSet(n *Namespace, choices []Choice) {
 	}
 }
 
-// choosePart returns a volume's part of a set. It keeps the doubts about the newest state, if there are any.
+// choosePart returns a volume's part of a set. It keeps the doubts about the newest state, except that a
+// transfer after the part may have been resumed.
 func choosePart(l *Listing, newest Choice, part State) Choice {
 	if newest.IsOfGroup = true; part.Source != Point {
 		return newest
 	}
 	c := Choice{State: part, Wish: Wish{AsOf: part.Time.Time}, IsDefault: true, IsOfGroup: true}
-	if l.Image.IsPrimary() || len(newest.Doubts) > 0 {
+	kept := volume.Filter(newest.Doubts, func(d volume.Doubt) bool { return d.Kind != volume.UnverifiedDoubt })
+	if l.Image.IsPrimary() || len(kept) > 0 {
 		c.Doubts = nil
+	} else if len(c.Doubts) == 0 {
+		c.Doubts = part.DoubtsAboutPoint()
 	}
 	if newest.Source != Point {
-		c.Doubts = slices.Concat(c.Doubts, newest.Doubts)
+		c.Doubts = slices.Concat(c.Doubts, kept)
 	}
 	return c
 }
@@ -227,8 +247,8 @@ func explainGap(listings []*Listing) error {
 	}
 	for _, l := range listings {
 		switch {
-		case l.EvidenceErr != nil:
-			return fmt.Errorf("a restart of rbd-mirror can't be ruled out: %w", l.EvidenceErr)
+		case l.ReplayErr != nil:
+			return fmt.Errorf("a resumed transfer can't be ruled out: %w", l.ReplayErr)
 		case l.hasFinalData(State{}) && slices.ContainsFunc(listings, hasPart):
 			return otherDataError(l)
 		}
@@ -241,9 +261,8 @@ func (n *Namespace) ExplainRestart() error { return explainRestart(n.volumes()) 
 
 func explainRestart(listings []*Listing) error {
 	for _, l := range listings {
-		count := func(e group.Evidence) int { return len(group.PartsOf(l.Image, l.Claim.Namespace, e)) }
-		if l.lags && count(group.Evidence{Original: l.Evidence.Original}) > count(l.Evidence) {
-			return errors.New("rbd-mirror has restarted since its last set, which can have changed that data")
+		if l.lags && len(l.partsIn(l.Image, 0)) > len(l.partsIn(l.Image, l.Replay.Torn)) {
+			return errors.New("rbd-mirror has restarted during a transfer, which can have changed its last set")
 		}
 	}
 	return nil

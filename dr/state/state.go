@@ -59,6 +59,23 @@ func (s State) Exists() bool { return s.Source != "" }
 // MayBeTorn returns whether an interrupted transfer has left it uncertain which snapshot has the right data.
 func (s State) MayBeTorn() bool { return s.Recovery.Alternative != 0 }
 
+// DoubtsAboutPoint returns the doubt of a forced failover about a recovery point that was taken from suspect data. The
+// user has already had the data of a discarded state, and known damage is a doubt of its own.
+func (s State) DoubtsAboutPoint() []volume.Doubt {
+	if s.Source != Point || !s.IsUnverified || !s.Point.DiscardedFor.IsZero() || s.Point.IsDamaged {
+		return nil
+	}
+	return []volume.Doubt{unverifiedDoubt()}
+}
+
+func unverifiedDoubt() volume.Doubt {
+	return volume.Doubt{
+		Kind: volume.UnverifiedDoubt,
+		Text: "rbd-mirror may have resumed a transfer of this data, which can leave a part of it out, and the data " +
+			"hasn't been compared with the original",
+	}
+}
+
 // Listing has the states of a volume in one cluster. The caller sets the first three fields, and List the others.
 type Listing struct {
 	// Side is the volume in that cluster. Its image must have been read.
@@ -73,10 +90,10 @@ type Listing struct {
 	Missing error
 	// SetBefore is the copy's part of the set before that of Newest, as a Point. It can be zero.
 	SetBefore State
-	// Evidence decides which sets the copy can be trusted to hold, and is only read if it has a label. EvidenceErr says
-	// why it is unknown, in which case the copy holds none.
-	Evidence    group.Evidence
-	EvidenceErr error
+	// Replay says whether a resumed transfer can have damaged the copy. ReplayErr says why that is unknown, in which
+	// case the copy holds no sets.
+	Replay    records.Replay
+	ReplayErr error
 	// Points are the finished recovery points, from the oldest to the newest. PointsErr says why they are unknown.
 	Points    []State
 	PointsErr error
@@ -92,6 +109,9 @@ type Listing struct {
 	Deletions []rbd.Deletion
 	Trashed   rbd.Image
 
+	// verified is the record of Verification, and seen has the sets that the agent has found in the copy.
+	verified *records.Verification
+	seen     records.SeenSets
 	// lags is false if nobody has checked which data the snapshots of this Ceph release hold.
 	lags bool
 	// members are those of the sets in its copy. isManaged is true if somebody else mirrors the volume.

@@ -43,9 +43,9 @@ func (l *Listing) readTrash(ctx context.Context) error {
 	if !l.Trashed.IsHalfCopied() {
 		l.Newest.UnfinishedSnapshots = l.Trashed.UnfinishedUserSnapshots()
 	}
-	l.readEvidence(ctx, l.Trashed)
+	l.readReplay(ctx, l.Trashed)
 	l.noteSets(l.Trashed)
-	l.judge(ctx, l.Trashed)
+	l.judge(l.Trashed)
 	return nil
 }
 

@@ -364,6 +364,17 @@ func faultsOfCeph() map[string]fault {
 		"rbd-mirror crashes":    problem("it has crashed", func(a *drtest.Agents) { crashMirror(a.West) }),
 		"rbd-mirror has stopped in a running pod": problem("although its pod is running",
 			func(a *drtest.Agents) { require.NoError(a.T, a.West.StopMirror(a.T.Context())) }),
+		"rbd-mirror has resumed a transfer": {
+			cause: func(a *drtest.Agents) { a.ResumeTransfer("a", a.West.RestartMirrorWithPod) },
+			state: status.Problem, text: "may have resumed a transfer",
+			differences: map[string]difference{
+				eastsAgent: {state: status.Pending, reason: "it is about to compare the copy"},
+				westsAgent: {state: status.Pending, reason: "the other agent is about to compare the copy"},
+			},
+		},
+		"rbd-mirror has restarted between two transfers": {
+			cause: func(a *drtest.Agents) { a.West.RestartMirrorWithPod(); a.Round() }, state: status.Protected,
+		},
 		"rbd-mirror has lost its link": problem("has lost its connection", func(a *drtest.Agents) {
 			a.OfEast.Peer, a.OfWest.Peer = a.West.Call, a.East.Call
 			require.NoError(a.T, a.Link.Cut(a.T.Context()))
@@ -601,10 +612,10 @@ func TestForcedFailoverRemembersThatAVerificationIsOutdated(t *testing.T) {
 		afterFault(w, fault{cause: func(a *drtest.Agents) {
 			require.Equal(t, 1, a.OfEast.VerifyAll())
 			runFor(a, time.Minute)
-			a.RestartMirrorPod()
+			a.ResumeTransfer("a", a.RestartMirrorPod)
 		}}, true)
 		w.Disaster()
-		require.Contains(t, w.Command().Must(drtest.ForceWest), "a: warning: rbd-mirror has restarted since")
+		require.Contains(t, w.Command().Must(drtest.ForceUnverified), "may have resumed a transfer")
 		require.Equal(t, volume.Outdated, w.Command().Status()["a"].Verification.Result)
 	})
 }
@@ -615,7 +626,9 @@ func TestNobodyCallsACopyEqualThatMayHaveBeenDamagedSince(t *testing.T) {
 		want  volume.VerificationResult
 	}{
 		"nothing has happened": {func(*drtest.Agents) {}, volume.Equal},
-		"rbd-mirror restarts":  {func(a *drtest.Agents) { a.RestartMirrorPod() }, volume.Outdated},
+		"rbd-mirror resumes a transfer": {
+			func(a *drtest.Agents) { a.ResumeTransfer("a", a.RestartMirrorPod) }, volume.Outdated,
+		},
 		"rbd-mirror restarts while the standby's agent is down": {
 			func(a *drtest.Agents) { stop(a.OfWest); a.RestartMirrorPod() }, volume.Outdated,
 		},

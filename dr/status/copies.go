@@ -196,8 +196,8 @@ func (v *verdict) checkAge(every rbd.Interval) (isTooOld bool) {
 	return false
 }
 
-// checkVerification reports the damage that the last comparison has found, and doesn't call a copy equal if a restart
-// of rbd-mirror can have damaged it since that comparison began.
+// checkVerification reports the damage that the last comparison has found, and doesn't call a copy equal if a resumed
+// transfer can have damaged it since.
 func checkVerification(v *verdict) {
 	if c := v.seen.Checkpoint; c != nil {
 		v.Verifying = &c.VerificationProgress
@@ -222,14 +222,29 @@ func checkVerification(v *verdict) {
 	}
 	for _, d := range v.seen.Directions() {
 		switch s := d.Here; {
-		case s.MirrorRestarted.After(last.Time):
+		case s.Replay.AwaitsComparison():
 			v.Verification.Result = volume.Outdated
-			v.addWarning("rbd-mirror in %s has restarted since the last verification began, which can damage a copy. "+
-				"Run volume verify, or wait for the volume agent to do so", s.Cluster.Name)
 		case slices.Contains(s.NotChecked, volume.Restarts), last.Time.After(v.now.Add(time.Minute)),
 			s.PV != nil && s.LastForcedFailover() != nil && s.LastForcedFailover().At.After(last.Time):
 			// A restart can't be ruled out, or the images have gone their own ways since.
 			v.Verification.Result = volume.Outdated
+		}
+	}
+}
+
+// checkResumed keeps a copy from counting as protected until its resumed transfer has been compared. That normally
+// takes minutes, so an agent reports no problem.
+func checkResumed(v *verdict) {
+	const text = "rbd-mirror in %s may have resumed a transfer, which can leave out a part of the data. The volume " +
+		"agent compares the copy as soon as that transfer has ended, or you can run volume verify"
+	for _, s := range v.seen.Sites {
+		switch {
+		case v.Released != nil || !s.HasCopy() || !s.Replay.AwaitsComparison():
+		case v.Agent != nil:
+			v.isPending = true
+			v.addWarning(text, s.Cluster.Name)
+		default:
+			v.addProblem(text, s.Cluster.Name)
 		}
 	}
 }

@@ -47,7 +47,7 @@ type Work struct {
 // The volumeChecks only need what both agents can read, which is the pools of both clusters.
 var volumeChecks = []func(*verdict){
 	checkNotDeleted, checkReads, checkImages, checkAgreement, checkSites, checkCopies, checkVerification, checkRelease,
-	checkGroup, checkAgents, checkRemapVerified, checkCanKeepPoints, noteTakeover, addFirstCopy,
+	checkGroup, checkAgents, checkResumed, checkRemapVerified, checkCanKeepPoints, noteTakeover, addFirstCopy,
 }
 
 // The siteChecks need the API server of a cluster, and checkSites applies them to each one that has been read. An agent

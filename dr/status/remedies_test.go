@@ -102,9 +102,9 @@ func remediesWithOtherCommands() []remedy {
 			cause: func(a *drtest.Agents) {
 				a.Command().Must(drtest.RunVerify)
 				time.Sleep(time.Minute)
-				a.RestartMirrorPod()
+				a.ResumeTransfer("a", a.RestartMirrorPod)
 			},
-			message: "has restarted since the last verification began.*Run volume verify",
+			message: "may have resumed a transfer.*run volume verify",
 			follow:  func(a *drtest.Agents) { time.Sleep(time.Minute); a.Command().Must(drtest.RunVerify) },
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -41,6 +42,8 @@ const (
 	maxBatchSets = 2048
 	// maxAttempts is how often a batch is tried if its requests fail.
 	maxAttempts = 3
+	// writeTimeMargin allows for the clock of a node, which gives an object its time, to be behind that of Ceph.
+	writeTimeMargin = 5 * time.Minute
 )
 
 // comparer compares several volumes at the same time.
@@ -239,7 +242,7 @@ func (c comparer) readBatch(ctx context.Context, t *Task, original rbd.Snapshot,
 		return found, err
 	}
 	var unknown []int64
-	unknown, found.end = chooseSets(versions, t.comparison.equal, b)
+	unknown, found.end = chooseSets(versions, t.comparison.equal, t.comparison.Coverage.WrittenSince, b)
 	if found.end <= b.first {
 		return found, obstacle.Pending("it is being resized")
 	}
@@ -278,8 +281,11 @@ func versionsOf(versions [2]rbd.Versions, set int64) [2]string {
 }
 
 // chooseSets returns the object sets that a batch has to read, in ascending order. All other sets before end are equal,
-// because they haven't changed since they were compared, or because neither image has them.
-func chooseSets(versions [2]rbd.Versions, equal map[int64][2]string, b batch) (unknown []int64, end int64) {
+// because they haven't changed since they were compared, or because neither image has them. Unless since is zero, it
+// also leaves out those that haven't been written since then.
+func chooseSets(
+	versions [2]rbd.Versions, equal map[int64][2]string, since time.Time, b batch,
+) (unknown []int64, end int64) {
 	end = min(versions[0].End, versions[1].End)
 	if b.end > 0 {
 		end = min(end, b.end)
@@ -290,8 +296,8 @@ func chooseSets(versions [2]rbd.Versions, equal map[int64][2]string, b batch) (u
 		if set >= end {
 			break
 		}
-		isKnown := versionsOf(versions, set) == equal[set] && !rbd.MapsDisagree(versions[0], versions[1], set)
-		if isKnown {
+		isKnown := versionsOf(versions, set) == equal[set] || isUntouched(versions, set, since)
+		if isKnown && !rbd.MapsDisagree(versions[0], versions[1], set) {
 			continue
 		}
 		if unknown = append(unknown, set); int64(len(unknown)) == b.maxRead {
@@ -299,6 +305,17 @@ func chooseSets(versions [2]rbd.Versions, equal map[int64][2]string, b batch) (u
 		}
 	}
 	return unknown, end
+}
+
+// isUntouched returns whether both images have an object set, and no transfer of the writes since a time can have
+// included it. It returns false if that time is zero.
+func isUntouched(versions [2]rbd.Versions, set int64, since time.Time) bool {
+	limit := since.Add(-writeTimeMargin).Unix()
+	original, isInOriginal := versions[0].Written[set]
+	copied, isInCopy := versions[1].Written[set]
+	// A striped set can lose one of its objects without a trace in the times of the others.
+	isStriped := strings.Contains(versions[0].Sets[set], ",")
+	return isInOriginal && isInCopy && !isStriped && original < limit && copied < limit
 }
 
 // readDifferences reads object sets in both clusters, and returns the ranges in which they differ. No range reaches

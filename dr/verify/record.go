@@ -36,13 +36,22 @@ func recordVerification(ctx context.Context, r *run.Runner, t *Task) error {
 	}
 	record := records.Verification{
 		Verification: *t.Verification, Images: t.comparison.Images, DataTime: t.comparison.DataTime,
-		DamageSeen: t.comparison.DamageSeen,
+		DamageSeen: t.comparison.DamageSeen, Coverage: t.comparison.Coverage,
 	}
 	last, _ := records.ReadVerification(ctx, t.Sides()...)
+	if record.Coverage.IsPartial() && record.Result == volume.Equal {
+		if last == nil {
+			// The record of the whole verification is gone, so another one is due anyway.
+			return nil
+		}
+		record = amend(*last, record, t.comparison.Supersedes)
+	}
 	if last != nil && isOutdated(record, *last, time.Now()) {
 		return nil
 	}
-	record.LastDamage = lastDamage(record, last, time.Now())
+	if isAmended := record.Coverage.IsPartial() && t.comparison.DamageSeen.IsZero(); !isAmended {
+		record.LastDamage = lastDamage(record, last, time.Now())
+	}
 	// The copy's cluster comes first, because it needs the result in a disaster.
 	for _, s := range t.Reversed().Sides() {
 		if s.Cluster.IsReadOnly {
@@ -58,6 +67,18 @@ func recordVerification(ctx context.Context, r *run.Runner, t *Task) error {
 		}
 	}
 	return nil
+}
+
+// amend returns the record after a partial comparison has left the copy equal. It keeps the times of the last whole
+// verification, which began at whole, because the other objects haven't been compared since.
+func amend(last, partial records.Verification, whole time.Time) records.Verification {
+	if last.Result == volume.Equal {
+		last.Coverage = partial.Coverage
+		return last
+	}
+	// The damage that the comparison has found and repaired has replaced that record.
+	partial.Time, partial.DataTime = whole, last.LastDamage.Since
+	return partial
 }
 
 // isOutdated returns whether the last stored record knows more than a new one. For example, another command can have

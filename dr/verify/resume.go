@@ -26,8 +26,9 @@ const partDuration = time.Minute
 type Resumable struct {
 	Options
 
-	// MirrorRestarted is the last known restart of the copy's rbd-mirror. It goes into a new checkpoint.
-	MirrorRestarted time.Time
+	// WrittenSince limits a new verification to the objects that have been written since then, if the copy was equal
+	// at its last one. Zero stands for all objects.
+	WrittenSince time.Time
 	// CheckUndisturbed refuses a checkpoint if something can have damaged the range before it. The verification then
 	// starts again. It is called after each batch.
 	CheckUndisturbed func(records.Checkpoint) error
@@ -39,6 +40,8 @@ type Outcome struct {
 	Began time.Time
 	// HasAdvanced is true if the checkpoint has moved, and IsFinished if the verification has reached its end.
 	HasAdvanced, IsFinished bool
+	// IsPartial is true if the verification is limited by WrittenSince.
+	IsPartial bool
 }
 
 // Advance verifies the next part of a volume. Both images have to be read, the side From has to be primary, and the
@@ -61,6 +64,7 @@ func (o Resumable) Advance(ctx context.Context, r *run.Runner, v *volume.Volume)
 	reached := t.settledProgress(err)
 	outcome := Outcome{
 		Began: start.Began, HasAdvanced: reached.ComparedBytes > start.ComparedBytes, IsFinished: reached.isComplete,
+		IsPartial: start.Coverage.IsPartial(),
 	}
 	switch {
 	case outcome.IsFinished:
@@ -96,7 +100,9 @@ func (o Resumable) findStart(ctx context.Context, r *run.Runner, v *volume.Volum
 		r.Say(v, "%v", disturbance)
 	}
 	start := records.NewCheckpoint(v.Pair, time.Now())
-	start.MirrorRestarted = o.MirrorRestarted
+	if last != nil && last.Result == volume.Equal {
+		start.Coverage.WrittenSince = o.WrittenSince
+	}
 	if last != nil {
 		start.Supersedes = last.Time
 	}

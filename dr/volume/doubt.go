@@ -15,6 +15,8 @@ const (
 	InUseDoubt DoubtKind = "in-use"
 	// DamagedDoubt means that a verification has found damage which the data can have.
 	DamagedDoubt DoubtKind = "damaged"
+	// UnverifiedDoubt means that rbd-mirror may have resumed a transfer of the data, which hasn't been compared since.
+	UnverifiedDoubt DoubtKind = "unverified"
 	// NoSetDoubt means that the volumes of a consistency group wouldn't get data from one instant.
 	NoSetDoubt DoubtKind = "no-set"
 	// InterruptedDoubt means that a command with --as-of hasn't finished, so that the newest copy can have the data

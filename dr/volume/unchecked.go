@@ -15,7 +15,7 @@ const (
 	Guard Subject = "guard"
 	// Replications are the VolumeReplications of csi-addons, which would undo a failover.
 	Replications Subject = "replications"
-	// Restarts are those of rbd-mirror, each of which can damage a copy.
+	// Restarts are those of rbd-mirror, which can damage a copy that is in transfer.
 	Restarts Subject = "restarts"
 	// Objects are all that a volume agent only learns from the agent in the other cluster, such as the PVC there.
 	Objects Subject = "objects"

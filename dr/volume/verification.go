@@ -33,8 +33,8 @@ const (
 	Different VerificationResult = "different"
 	// NotChecked means that the copy couldn't be compared in full, and no damage was found.
 	NotChecked VerificationResult = "not-checked"
-	// Outdated means that the copy was equal, but that rbd-mirror has restarted since the comparison began, or may
-	// have. A restart can make it skip an object. This result is never stored.
+	// Outdated means that the copy was equal, but that rbd-mirror may have resumed a transfer since, which can make it
+	// skip an object. This result is never stored.
 	Outdated VerificationResult = "outdated"
 )
 

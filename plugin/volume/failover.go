@@ -39,7 +39,8 @@ func failoverCommand() *cobra.Command {
 			"A forced failover asks separately about each kind of doubt, and leaves a volume alone unless you accept " +
 			"its doubts. --yes doesn't do that, but --accept does. A volume is outdated if the first cluster took " +
 			"it over earlier and the second one hasn't been resynced, in-use if the first cluster answers and a pod " +
-			"uses it there, and damaged if a verification has found that. no-set means that the volumes of a " +
+			"uses it there, damaged if a verification has found that, and unverified if rbd-mirror may have " +
+			"resumed a transfer that hasn't been compared yet. no-set means that the volumes of a " +
 			"consistency group wouldn't get data from one instant, and interrupted that a command with --as-of " +
 			"hasn't finished.\n" +
 			"If the data itself is wrong and volume restore isn't possible, add --force and --as-of to go back to a " +
@@ -64,8 +65,8 @@ func failoverCommand() *cobra.Command {
 		"compare the data while the application is still running, and then wait for you to stop it")
 	o.addReleased(cmd)
 	o.addMaxRate(cmd)
-	o.addAccept(cmd, volume.OutdatedDoubt, volume.InUseDoubt, volume.DamagedDoubt, volume.NoSetDoubt,
-		volume.InterruptedDoubt)
+	o.addAccept(cmd, volume.OutdatedDoubt, volume.InUseDoubt, volume.DamagedDoubt, volume.UnverifiedDoubt,
+		volume.NoSetDoubt, volume.InterruptedDoubt)
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "don't ask for confirmation")
 	run := func(ctx context.Context, options run.Options, contexts []string) (run.Report, error) {
 		var err error

@@ -11,6 +11,7 @@ import rbd
 
 from ops import connection
 from ops.connection import own_clients
+from ops.encoding import Decoder
 from ops.execution import Failure, in_parallel, run_program
 from ops.mirror_status import report_of
 from ops.objects import object_set_size
@@ -77,6 +78,8 @@ def describe_image(pool, image):
                               "mode": "snapshot" if uses_snapshots else "journal", "primary": is_primary}
         if not is_primary:
             description["report"] = report_of(pool, info)
+            description["watchers"] = sorted("{id}/{cookie}".format(**entry) for entry in image.watchers_list()
+                                             if "client.{id}".format(**entry) not in own_clients)
             description["progress"] = max((snapshot["mirror"]["last_copied_object_number"] for snapshot in snapshots
                                            if snapshot.get("mirror") and not snapshot["mirror"]["complete"]), default=0)
         elif states:
@@ -160,7 +163,7 @@ def deletions(pool, name):
 
 
 def image_versions(pool):
-    """Returns a string for each mirrored image that changes whenever its header or its mirroring state does."""
+    """Returns a string for each mirrored image that changes whenever its header, mirroring state or daemon does."""
     # librbd keeps the mirroring state of each image in this omap, and its size, features and snapshots in its header.
     states = dict(omap_entries(pool, "rbd_mirroring", "image_"))
     mirrored = [image for image in rbd.RBD().list2(pool) if "image_" + image["id"] in states]
@@ -171,7 +174,10 @@ def image_versions(pool):
             for image in share:
                 with contextlib.suppress(rados.ObjectNotFound):
                     own_pool.stat("rbd_header." + image["id"])
-                    state = states["image_" + image["id"]].hex()
+                    mirroring = states["image_" + image["id"]]
+                    # rbd-mirror notes here which of its instances has the image, and a restart begins a new one.
+                    instance = states.get("image_map_" + Decoder(mirroring).fields().text(), b"")
+                    state = (mirroring + instance).hex()
                     version = "{} {} {}".format(image["id"], own_pool.get_last_version(), state)
                     found.append((image["name"], version))
         return found

@@ -65,17 +65,21 @@ def object_versions(pool, name, snapshot, first, limit):
     numbers = list(itertools.islice(candidates, limit + 1))
     end = numbers.pop() if len(numbers) > limit else count
 
+    written = {}
+
     def versions_in(share):
         with connection.cluster.open_ioctx2(data_pool_id) as objects:
             objects.set_read(snapshot or HEAD)
 
             def version(number):
                 try:
-                    objects.stat("{}.{:016x}".format(prefix, number))
+                    _, modified = objects.stat("{}.{:016x}".format(prefix, number))
                 except rados.ObjectNotFound:
                     if number // stripe_count < inherited:
                         return "parent"
                     return "empty" if number in mapped else "-"
+                object_set = number // stripe_count
+                written[object_set] = max(written.get(object_set, 0), int(time.mktime(modified)))
                 is_hidden = has_map and number not in mapped
                 return "-" if is_hidden else str(objects.get_last_version())
 
@@ -84,7 +88,7 @@ def object_versions(pool, name, snapshot, first, limit):
             return [(number, ",".join(versions)) for number, versions in found
                     if number < inherited or set(versions) != {"-"}]
 
-    return {"sets": dict(in_parallel(numbers, versions_in)), "end": end, "hasMap": has_map}
+    return {"sets": dict(in_parallel(numbers, versions_in)), "written": written, "end": end, "hasMap": has_map}
 
 
 def checksums(pool, name, snapshot, numbers):

@@ -71,7 +71,7 @@ func (*labelled) follow(s scene) {
 	require.Regexp(s.T, `data-db-1 +east .* released`, status)
 }
 
-// restartMirror restarts rbd-mirror in west, after which a verification is due.
+// restartMirror restarts rbd-mirror in west.
 func restartMirror(s scene) {
 	s.story.mirror.Lock()
 	defer s.story.mirror.Unlock()
@@ -94,7 +94,11 @@ func (*labelled) fireAlerts(s scene) {
 	s.east.kubectl("apply -f clone.yaml")
 	// This overwrites the first backup of the superblock, which the application doesn't write again.
 	s.west.damage(s.east.diskOf("data-db-0"), 2, 0, 4096)
-	restartMirror(s)
+	// A copy that has never been verified is due at once.
+	disk := s.east.diskOf("data-db-0")
+	forget := fmt.Sprintf("rados --pool %s rmomapkey rook-clusterset.verifications %s", disk.Pool, disk.Image)
+	s.east.toolbox(forget)
+	s.west.toolbox(forget)
 
 	// The clone is reported before the label is changed, so its alert would fire no later than the other one.
 	inEast.WaitFor(prometheus.InState(s.namespace, "clone", "new-clone"))
@@ -156,8 +160,6 @@ func (*labelled) awaitAlerts(s scene) {
 	restartMirror(s)
 	const unreachable = `ALERTS{alertname="VolumePeerUnreachable", alertstate="firing"}`
 	inWest.WaitFor(unreachable)
-	inWest.WaitFor(fmt.Sprintf(`rook_clusterset_volume_verification_due_timestamp_seconds{namespace=%q} < time()`,
-		s.namespace))
 	sites.KillAgent(s.Terminal, "west")
 	inWest.WaitFor(fmt.Sprint("rook_clusterset_agent_last_round_timestamp_seconds > ", time.Now().Unix()+20))
 	inWest.WaitFor("min_over_time(" + unreachable + "[10s]) and on () " + copyAge(s) + " > 180")

@@ -152,7 +152,7 @@ func (m *mistake) restore(s scene) {
 func (m *mistake) goBackAndReturn(s scene) {
 	database{s.east}.stop()
 	s.force(func() string {
-		return s.RunPages("points-failover", m.asOf(), rig.Edit{Pattern: "--force", Text: "--force --yes"})
+		return s.RunPages("points-failover", m.asOf(), forcedByScript)
 	})
 	inWest := database{s.west}
 	inWest.start()

@@ -28,9 +28,10 @@ const anyWarning = "[Ww]arning:"
 var withoutTerminal = rig.Edit{Pattern: ` -A\b`, Text: " -A --yes"}
 
 // forcedWithoutEast is for a disaster in which east's API server is gone too.
-var forcedWithoutEast = []rig.Edit{
-	{Pattern: "failover east", Text: "failover gone"}, {Pattern: "--force", Text: "--force --yes"},
-}
+var forcedWithoutEast = []rig.Edit{{Pattern: "failover east", Text: "failover gone"}, forcedByScript}
+
+// forcedByScript allows for the other scenes, which can restart rbd-mirror in the middle of a transfer.
+var forcedByScript = rig.Edit{Pattern: "--force", Text: "--force --yes --accept=unverified"}
 
 // app has what happens to an application in each step of the story. It sits out the steps that it leaves nil.
 type app struct {
