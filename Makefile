@@ -303,6 +303,7 @@ CUTS ?= 20
 e2e-groups: e2e-volumes-prepare ## Fail over a consistency group again and again while a kernel client writes to it (root)
 	@e2e/support/assets/debian.sh $(GUEST_PACKAGES)
 	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 2h -v -run '^TestForcedFailoverOfAGroupKeepsTheOrder' ./dr/group -cuts $(CUTS)
+	ROOK_CLUSTERSET_CEPH=newest go test -count=1 -timeout 30m -parallel 1 -v -run '^TestWriter' ./dr/group -outages
 
 bench-groups: e2e-volumes-prepare ## Measure how the pause of a set grows with the size of its group, with real Ceph (root, GROUP_SIZES)
 	ROOK_CLUSTERSET_CEPH=newest go test -C e2e/bench/volumes -count=1 -timeout 1h -v -run '^$$' \

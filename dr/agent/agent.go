@@ -159,7 +159,7 @@ func (a *Agent) Round(ctx context.Context) (Report, error) {
 	r.measureFirstCopies(ctx)
 	remapErr := r.followRemaps(ctx)
 	r.findGroups(ctx)
-	schedulesErr := r.restoreSchedules(ctx)
+	schedulesErr := errors.Join(r.restoreSchedules(ctx), r.noteBlocklisted(ctx))
 	pointsErr := r.keepPoints(ctx)
 	r.assess(ctx)
 	if ctx.Err() != nil {
@@ -194,6 +194,8 @@ type agentVolume struct {
 	// annotation is the value of ConsistencyGroupAnnotation in this cluster, and group is nil outside of a group.
 	annotation string
 	group      *membership
+	// isQueued is true if TakeSets looks after a primary volume, and replacesSchedule if that works.
+	isQueued, replacesSchedule bool
 	// parts are those of the sets that a copy holds, and partsErr says why they are unknown.
 	parts    []group.Part
 	partsErr error

@@ -24,13 +24,11 @@ type membership struct {
 	// refusal is why a primary volume can't be in a set until somebody acts. skipped is why it isn't in the last one,
 	// or why the parts in a copy are unknown.
 	refusal, skipped error
-	// replacesSchedule is true if it gets sets in this cluster instead of scheduled snapshots.
-	replacesSchedule bool
 	// newestSet is the time of the newest whole set in the group's copies, or zero if this one has no part of that.
 	newestSet time.Time
 }
 
-// findGroups gives each volume of a group its membership, and hands the volumes that get sets here to TakeSets. A group
+// findGroups gives each volume of a group its membership, and hands the primary volumes to TakeSets. A group
 // can have primary images and copies at the same time, and each cluster then takes the sets of its own.
 func (r *round) findGroups(ctx context.Context) {
 	byLocation := map[volume.Location]*agentVolume{}
@@ -64,8 +62,11 @@ func (r *round) findGroups(ctx context.Context) {
 		noteNewestSet(byRole[StandbyRole])
 		if taking := chooseForSets(ctx, byRole[PrimaryRole], values); len(taking) > 0 {
 			primary[namespace] = r.describePrimary(ctx, taking)
-			r.noteProgress(primary[namespace], taking)
+			r.noteProgress(primary[namespace], taking...)
 		}
+	}
+	for _, single := range r.findSingles(ctx) {
+		primary[single.key()] = single
 	}
 	r.sets.replaceGroups(primary)
 }
@@ -111,14 +112,23 @@ func notPrimaryError(claim string) error {
 	return obstacle.Pending("PVC %s has no writable primary image in this cluster", claim)
 }
 
-// noteProgress tells the volumes that get sets how the last attempt has ended.
-func (r *round) noteProgress(g primaryGroup, taking []*agentVolume) {
-	progress := r.sets.progressOf(g.namespace)
-	// While the sets keep failing, copies that don't fit together are better than old ones.
-	isFailing := progress.err != nil && r.now.Sub(progress.failingSince) >= g.interval.Duration()
+// noteProgress tells the volumes that TakeSets looks after how the last attempt has ended.
+func (r *round) noteProgress(g primaryGroup, taking ...*agentVolume) {
+	progress := r.sets.progressOf(g.key())
 	for _, v := range taking {
-		v.group.skipped, v.group.replacesSchedule = progress.err, !isFailing
+		v.isQueued, v.replacesSchedule = true, !progress.isFailing(g, r.now)
+		if !g.isSingle {
+			v.group.skipped = progress.err
+		}
 	}
+}
+
+// asMember returns the volume without anything that belongs to the round.
+func (v *agentVolume) asMember() primaryMember {
+	s := v.From
+	side := volume.Side{Location: s.Location, Image: s.Image}
+	side.PV, side.Claim = s.PV.DeepCopy(), s.Claim.DeepCopy()
+	return primaryMember{side: side, isTakenOver: v.standby().IsRead && !v.isSettled, isInGroup: v.group != nil}
 }
 
 // describePrimary returns what TakeSets needs to know about the volumes of a group that get sets.
@@ -129,9 +139,7 @@ func (r *round) describePrimary(ctx context.Context, taking []*agentVolume) prim
 	}
 	for i, v := range taking {
 		s, standby := v.From, v.standby()
-		side := volume.Side{Location: s.Location, Image: s.Image}
-		side.PV, side.Claim = s.PV.DeepCopy(), s.Claim.DeepCopy()
-		described.members = append(described.members, primaryMember{side, standby.IsRead && !v.isSettled})
+		described.members = append(described.members, v.asMember())
 
 		// A record that can't be read only leads to an attempt, which reports that.
 		last, _ := observe.LastSet(ctx, s)
@@ -143,7 +151,8 @@ func (r *round) describePrimary(ctx context.Context, taking []*agentVolume) prim
 		isAtSet := group.Member{Image: s.Image, Last: last}.IsAtSet()
 		described.hasLostSet = described.hasLostSet || isOfOtherSet || !isAtSet
 		schedule := v.seen.Sites[0].Schedule
-		described.hasFallback = described.hasFallback && schedule != nil && schedule.IsFallback()
+		described.hasFallback = described.hasFallback && schedule != nil && schedule.IsFallback() &&
+			last.Single.IsZero()
 	}
 	return described
 }
@@ -165,28 +174,62 @@ func noteNewestSet(copies []*agentVolume) {
 	}
 }
 
-// restoreSchedules gives an ordinary schedule to each primary image that no longer gets sets, and removes the record
-// of its last set when a later round finds that done.
+// restoreSchedules gives an ordinary schedule to each primary image that no longer gets the agent's snapshots, and
+// removes the record of those when a later round finds that done.
 func (r *round) restoreSchedules(ctx context.Context) error {
 	var errs []error
 	for _, v := range r.volumes {
 		schedule := v.seen.Sites[0].Schedule
-		if v.role != PrimaryRole || schedule == nil || v.group != nil && v.group.replacesSchedule {
+		if v.role != PrimaryRole || schedule == nil || v.replacesSchedule {
 			continue
 		}
 		last, err := observe.LastSet(ctx, v.From)
-		if !schedule.IsFallback() && (last.Set.IsZero() || v.group != nil) {
+		if !schedule.IsFallback() && (last == records.LastSet{} || v.group != nil || v.isQueued) {
 			errs = append(errs, err)
 			continue
 		}
 		err = r.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
 			if schedule.IsFallback() {
-				return change.EnsureSchedule(ctx, runner, v.From, v.From.Interval())
+				return restoreSchedule(ctx, runner, v.From)
 			}
 			return change.ForgetSets(ctx, runner, v.From)
 		})
 		if !obstacle.IsPending(err) {
 			errs = append(errs, volume.FailureOf(v.From, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func restoreSchedule(ctx context.Context, r *run.Runner, s *volume.Side) error {
+	// Removing the label of an unfinished set takes the image's lock.
+	if s.Image.SetLabel != "" {
+		isSilent, err := s.Pool().IsOwnerSilent(ctx, s.ImageName)
+		if err != nil {
+			return err
+		}
+		if isSilent {
+			return obstacle.Pending("the client that holds its lock doesn't answer")
+		}
+	}
+	return change.EnsureSchedule(ctx, r, s, s.Interval())
+}
+
+// noteBlocklisted records the mappings that the round has found in Ceph's blocklist, whose entries expire.
+func (r *round) noteBlocklisted(ctx context.Context) error {
+	var errs []error
+	for _, v := range r.volumes {
+		if len(v.seen.Sites[0].BlocklistedPods) == 0 {
+			continue
+		}
+		// The pods have been found with this record.
+		if last, _ := observe.LastSet(ctx, v.From); !last.IsBlocklisted {
+			err := r.withBriefLock(ctx, func(ctx context.Context, runner *run.Runner) error {
+				return change.NoteBlocklisted(ctx, runner, v.From, last.Mapping)
+			})
+			if !obstacle.IsPending(err) {
+				errs = append(errs, volume.FailureOf(v.From, err))
+			}
 		}
 	}
 	return errors.Join(errs...)

@@ -85,7 +85,7 @@ func (o *options) work(
 		wait.UntilWithContext(ctx, func(ctx context.Context) {
 			background.Go(func() {
 				if err := agent.TakeSets(ctx, time.Now()); err != nil {
-					log.Warn("a consistency group hasn't got its set", "error", err)
+					log.Warn("a snapshot or a set hasn't been taken", "error", err)
 				}
 			})
 		}, time.Second)

@@ -13,7 +13,7 @@ import (
 
 // EnsureSchedule makes Ceph take a snapshot of a primary image at the interval. Ceph doesn't mirror schedules, so this
 // is also needed after each promotion. It only changes the image's own schedule, never that of its pool. It
-// also replaces the fallback of a consistency group, until the volume agent takes the next set.
+// also replaces a fallback, until the volume agent takes its next snapshot.
 func EnsureSchedule(ctx context.Context, r *run.Runner, s *volume.Side, every rbd.Interval) error {
 	current, err := observe.Schedule(ctx, s)
 	if err != nil {

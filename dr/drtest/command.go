@@ -214,6 +214,7 @@ var ReadingOperations = []string{
 	"free_space", "object_versions", "block_sums", "whole_omap", "image_versions", "pool_space", "replaying", "holes",
 	"rolled_back", "object_map", "image_ids", "await_schedule", "peers_are_gone", "can_take_sets",
 	"inherited_map_options", "mons", "omap_part", "clock", "usage", "restore_progress", "fullness", "differing_sets",
+	"is_owner_silent", "blocklisted",
 }
 
 // DescribeWrite returns "" for a request that only reads, or that only adds to the journal.

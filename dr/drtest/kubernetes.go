@@ -277,6 +277,9 @@ func (w *World) SetNodeReady(status corev1.ConditionStatus) {
 	node := Get(w.East, &corev1.Node{Name: "n1"})
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status}}
 	require.NoError(w.T, w.East.Admin.Status().Update(w.T.Context(), node))
+	if w.Model != nil {
+		w.SetNodeAway(status != corev1.ConditionTrue)
+	}
 }
 
 // Add creates objects.

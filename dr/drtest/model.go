@@ -81,6 +81,10 @@ type ModelSite struct {
 	Fullness rbd.Fullness
 	// HasOldLibrary is true if the script can't take sets.
 	HasOldLibrary bool
+	// IsPeerSlow is true while the peer's rbd-mirror answers too late, as it does behind a busy link.
+	IsPeerSlow bool
+	// MgrCommands counts the images that have got commands for their fallback.
+	MgrCommands int
 	// LeavesLabels is true if a set leaves its labels behind, as it does if the agent is killed.
 	LeavesLabels bool
 }
@@ -121,9 +125,15 @@ type ModelImage struct {
 	// isOpen is true while the mirror daemon has the image open, and HasClient while another client has.
 	isOpen, HasClient bool
 	NeedsResync       bool
+	// Mapping is the address of the node's client, or is empty. IsOwnerAway is true while a node holds the lock and
+	// doesn't answer.
+	Mapping     string
+	IsOwnerAway bool
 	// copiedFallback is a schedule that the mgr doesn't follow yet, and copiedAt is when it was written.
 	copiedFallback *rbd.ScheduleItem
 	copiedAt       time.Time
+	// postponedAt is when the mgr has begun to follow the fallback.
+	postponedAt time.Time
 	// isStalled is true if its transfers stop halfway.
 	isStalled bool
 	// received is the ID of the newest snapshot that the peer has received.
@@ -210,7 +220,7 @@ func (m *Model) TakeDueSnapshots() {
 	for _, s := range []*ModelSite{m.East, m.West} {
 		now := time.Now().Add(s.ClockAhead)
 		for name, i := range s.Images {
-			if i.IsPrimary() && isScheduleDue(rbd.ScheduleFor(s.Schedules, "pool", name), i.Newest(), now) {
+			if i.IsPrimary() && isScheduleDue(rbd.ScheduleFor(s.Schedules, "pool", name), i, now) {
 				s.Snapshot(i, "primary", "primary")
 			}
 		}
@@ -310,6 +320,7 @@ func (i *ModelImage) resize(objects int) {
 
 // Snapshot adds a complete mirror snapshot to an image.
 func (s *ModelSite) Snapshot(i *ModelImage, kind, state string) *rbd.Snapshot {
+	s.takeLock(i)
 	taken := rbd.Snapshot{ID: s.next(), Name: ".mirror." + kind + ".x", Size: i.Size}
 	taken.Timestamp = time.Now().Add(s.ClockAhead).UTC().Format(time.ANSIC)
 	taken.Namespace.State = state

@@ -248,6 +248,10 @@ func (s *ModelSite) script(ctx context.Context, request rbd.Request) (any, error
 		return time.Now().Add(s.ClockAhead).UTC().Truncate(time.Second), nil
 	case "set_fallback":
 		s.setFallback(args[0].([]rbd.ScheduledImage), args[1].(rbd.ScheduleItem), args[2].(bool))
+	case "copy_fallback":
+		s.copyFallback(args[0].([]rbd.ScheduledImage), args[1].(rbd.ScheduleItem))
+	case "blocklisted":
+		return s.Blocklist, nil
 	case "is_way_back_closed":
 		return s.IsClosed, nil
 	case "transport":
@@ -369,6 +373,10 @@ func (s *ModelSite) onImage(ctx context.Context, operation string, i *ModelImage
 		return s.reportOf(i), nil
 	case "descendants":
 		return s.descendantsOf(i), nil
+	case "take_single":
+		return s.takeSingle(i, args[0].(bool))
+	case "is_owner_silent":
+		return i.IsOwnerAway, nil
 	case "await_schedule", "note_differences":
 		return nil, nil
 	case "clients":

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -82,6 +83,29 @@ func (c Counter) InKernel(script string) string {
 	out, err := c.kernel.Run(c.T.Context(), script)
 	require.NoError(c.T, err)
 	return out
+}
+
+// WithCounterOn is like WithCounter for these volumes. One volume isn't a group.
+func (w *World) WithCounterOn(interval string, names ...string) Counter {
+	w.T.Helper()
+	return w.WithVolumes(names...).makeGroup(interval, names...).StartCounter()
+}
+
+// CutOff disconnects the guest from Ceph, and Reconnect ends that.
+func (c Counter) CutOff() { c.InKernel("ip link set eth0 down") }
+
+// Reconnect undoes CutOff.
+func (c Counter) Reconnect() { c.InKernel("ip link set eth0 up; ip route add default via 192.0.2.65") }
+
+// LongestPause returns how long the slowest write since the last call has taken, or zero if none has taken 200 ms.
+func (c Counter) LongestPause() (longest time.Duration) {
+	c.T.Helper()
+	for field := range strings.FieldsSeq(c.InKernel("cat /run/pauses; : >/run/pauses")) {
+		pause, err := time.ParseDuration(field + "ms")
+		require.NoError(c.T, err)
+		longest = max(longest, pause)
+	}
+	return longest
 }
 
 // numbersIn returns the last number of each volume in a site. If isTrusted is true, it checks that every block has what

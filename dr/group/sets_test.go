@@ -75,12 +75,13 @@ func TestSetsTakeThePlaceOfScheduledSnapshotsAndNeedNoRoom(t *testing.T) {
 
 		w.West.AskForGroup("false")
 		g.Pass(2*time.Minute, nil)
-		requireOrdinarySchedule(w, "a", "5m")
-		requireOrdinarySchedule(w, "b", "1h")
-		require.Nil(t, w.Command().Status()["a"].Group)
-		stored, err := records.LastSets.List(t.Context(), w.East.SideOf("a"))
-		require.NoError(t, err)
-		require.Empty(t, stored)
+		for name, interval := range map[string]string{"a": "5m", "b": "1h"} {
+			require.Equal(t, interval, w.Command().Status()[name].Interval)
+			require.Nil(t, w.Command().Status()[name].Group)
+			last, _, err := records.LastSets.Get(t.Context(), w.East.SideOf(name), drtest.ImageOf(name))
+			require.NoError(t, err)
+			require.Zero(t, last.Set)
+		}
 	})
 }
 
@@ -93,12 +94,12 @@ func TestSingleVolumeGetsNoSetsAndKeepsItsNewestCopy(t *testing.T) {
 		w.Command("b").Must(drtest.RunUnprotect)
 		require.Empty(t, scheduleOf(w, "b").Items)
 		g.Pass(time.Minute, nil)
-		requireOrdinarySchedule(w, "a", "5m")
 
 		g.OfEast.VolumeWrites()
 		newest := w.East.Write("a", "newest")
 		g.Pass(6*time.Minute, nil)
 		require.NotContains(t, g.OfEast.VolumeWrites(), "east: take_set")
+		require.Empty(t, w.West.Image("a").SetLabel)
 		w.Disaster()
 		w.Command().Must(drtest.ForceWest)
 		w.West.RequireUsable("a", newest)
@@ -199,14 +200,25 @@ func TestSetIsGivenUpInsteadOfRiskingAWriteAndTheScheduleReturns(t *testing.T) {
 		w.RunPod("b")
 		w.SetNodeReady(corev1.ConditionUnknown)
 		g.OfEast.VolumeWrites()
-		g.Pass(30*time.Minute, func() { require.Less(t, ageOfSnapshot(w, "a"), 12*time.Minute) })
+		g.Pass(17*time.Minute-ageOfSnapshot(w, "a"), nil)
 		require.NotContains(t, g.OfEast.VolumeWrites(), "east: take_set")
-		requireOrdinarySchedule(w, "a", "5m")
 		for who, s := range g.Statuses("a") {
 			require.Contains(t, strings.Join(s.Problems, ""), "node n1", who)
 		}
 
+		// The node is back, but keeps its lock.
+		g.OfEast.Command.Before = func(_ *drtest.Site, request string) error {
+			if strings.HasPrefix(request, "take_set") {
+				return rbd.Error{Message: "a client has kept the lock", Number: rbd.TimedOut}
+			}
+			return nil
+		}
 		w.SetNodeReady(corev1.ConditionTrue)
+		g.Pass(7*time.Minute, nil)
+		requireOrdinarySchedule(w, "a", "5m")
+		g.Pass(10*time.Minute, func() { require.Less(t, ageOfSnapshot(w, "a"), 6*time.Minute) })
+
+		g.OfEast.Command.Before = nil
 		g.Pass(7*time.Minute, nil)
 		require.Equal(t, status.Protected, g.OfWest.Status("a").State)
 	})

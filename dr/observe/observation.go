@@ -70,6 +70,8 @@ type Site struct {
 	OutdatedPod string
 	// OutdatedCaution precedes the advice to stop that pod.
 	OutdatedCaution pvc.Caution
+	// BlocklistedPods are the names of the pods whose mapping of a primary image Ceph has blocklisted.
+	BlocklistedPods []string
 	// Schedule is that of a primary image.
 	Schedule *rbd.Schedule
 	// The next four fields are about a copy. DataPool is the result of rbd.Pool.DataPoolFor.

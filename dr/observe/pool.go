@@ -128,7 +128,7 @@ func Schedule(ctx context.Context, s *volume.Side) (rbd.Schedule, error) {
 	}
 	// The agent writes this record before the schedule, so it has to be read afterwards.
 	last, err := LastSet(ctx, s)
-	found.SetsEvery = last.Interval
+	found.SetsEvery, found.AwaySince = last.Interval, last.AwaySince
 	return found, err
 }
 

@@ -3,9 +3,11 @@ package observe
 import (
 	"context"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/dr/obstacle"
@@ -63,9 +65,9 @@ func CheckNoClient(ctx context.Context, s *volume.Side) error {
 	return err
 }
 
-// CheckNodesReady returns the nodes that use a volume, and a pending error if one of them isn't Ready. Writing to an
-// image or taking a snapshot of it takes its exclusive lock, and Ceph blocklists a node that doesn't hand it over.
-// Further volumes have to be in the same cluster and namespace.
+// CheckNodesReady returns the nodes that use a volume, and a pending error if one of them isn't Ready or doesn't
+// answer. Writing to an image or taking a snapshot of it takes its exclusive lock, and Ceph blocklists a node that
+// doesn't hand it over. Further volumes have to be in the same cluster and namespace.
 func CheckNodesReady(ctx context.Context, s *volume.Side, others ...*volume.Side) ([]string, error) {
 	found, err := ReadUsers(ctx, s.Cluster, s.Claim.Namespace)
 	if err != nil {
@@ -85,5 +87,45 @@ func CheckNodesReady(ctx context.Context, s *volume.Side, others ...*volume.Side
 			return nil, obstacle.Pending("node %s in %s uses it and isn't Ready", node, s.Cluster.Name)
 		}
 	}
-	return nodes, nil
+	if len(nodes) == 0 || len(others) > 0 {
+		// A set asks its clients itself.
+		return nodes, nil
+	}
+	// Kubernetes needs almost a minute to notice an outage.
+	isSilent, err := s.Pool().IsOwnerSilent(ctx, s.OpenName())
+	if isSilent {
+		return nil, obstacle.Pending("node %s in %s uses it and isn't answering", strings.Join(nodes, " or "),
+			s.Cluster.Name)
+	}
+	return nodes, s.Cluster.Unreadable("ask its clients", err)
+}
+
+// readBlocklistedPods sets BlocklistedPods for a primary image. Ceph doesn't say which image a blocklisted client had,
+// so this goes by the mapping that the volume agent has seen last.
+func readBlocklistedPods(ctx context.Context, s *Site) error {
+	last, err := LastSet(ctx, s.Side)
+	if err != nil || last.Mapping == "" {
+		return err
+	}
+	listed, err := Once(s.Side, "blocklist", func() (sets.Set[string], error) {
+		addresses, err := rbd.BlocklistedAddresses(ctx, s.Pool().Call)
+		return sets.New(addresses...), s.Cluster.Unreadable("read Ceph's blocklist", err)
+	})
+	// An entry with the nonce 0 stands for all clients at an IP address.
+	host, _, _ := strings.Cut(last.Mapping, "/")
+	if !last.IsBlocklisted && !listed.HasAny(last.Mapping, host+"/0") {
+		return err
+	}
+	clients, err := Clients(ctx, s.Side)
+	if err != nil || slices.ContainsFunc(clients, func(c rbd.Client) bool { return !c.IsMirror }) {
+		return err
+	}
+	pods, err := s.Cluster.Pods(ctx, s.Claim.Namespace)
+	for _, pod := range pods {
+		// A pending pod has yet to map the volume.
+		if s.IsUsedBy(pod) && pod.Status.Phase != corev1.PodPending && pod.DeletionTimestamp == nil {
+			s.BlocklistedPods = append(s.BlocklistedPods, pod.Name)
+		}
+	}
+	return err
 }

@@ -154,6 +154,7 @@ func readRest(ctx context.Context, o *Observation, namesakes []*volume.Volume) {
 				s.HiddenMode = mode
 				s.keep(err)
 			}
+			s.keep(readBlocklistedPods(ctx, s))
 		} else if s.HasCopy() {
 			readStandby(ctx, d)
 		}

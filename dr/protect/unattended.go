@@ -87,7 +87,7 @@ func Maintain(ctx context.Context, r *run.Runner, v *volume.Volume) error {
 	if err := p.markPV(ctx, t); err != nil {
 		return err
 	}
-	// The agent decides about a fallback for the group as a whole.
+	// The agent decides about a fallback when it knows whether its own snapshots succeed.
 	if current, err := observe.Schedule(ctx, v.From); err != nil || current.IsFallback() {
 		return err
 	}

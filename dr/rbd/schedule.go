@@ -61,9 +61,11 @@ type Schedule struct {
 	Namespace string         `json:"namespace"`
 	Image     string         `json:"image"`
 	Items     []ScheduleItem `json:"items"`
-	// SetsEvery is only set if the schedule is the fallback of a consistency group, which the volume agent postpones
-	// after each set. It is the time between those sets.
+	// SetsEvery is only set if the schedule is a fallback, which the volume agent postpones after each set or single
+	// snapshot. It is the time between those.
 	SetsEvery Interval `json:"-"`
+	// AwaySince is when the agent began to wait for a node that holds a lock and doesn't answer, or zero.
+	AwaySince time.Time `json:"-"`
 }
 
 // CommonStartTime is the start time to give to every schedule. Images with the same interval and start time get their
@@ -85,9 +87,9 @@ func (i ScheduleItem) Every() Interval {
 	return ParseInterval(i.Interval)
 }
 
-// FallbackItem returns an item with this interval that is due at the given minute. Up to Ceph 20, a start time has no
-// date, so an item with an interval of more than a day can be due at that time of another day.
+// FallbackItem returns an item that is due at the given minute, and silent for at least this interval before it.
 func FallbackItem(every Interval, due time.Time) ScheduleItem {
+	every = startingOnFirstDay(every, due)
 	period := int64(every.Duration().Seconds())
 	// The start is never at midnight, which tells the item from those with the CommonStartTime.
 	start := time.Unix((due.Unix()-1)%period+1, 0).UTC()
@@ -95,6 +97,22 @@ func FallbackItem(every Interval, due time.Time) ScheduleItem {
 		start = start.Add(-time.Minute)
 	}
 	return ScheduleItem{Interval: every.String(), StartTime: start.Format("2006-01-02T15:04:00+00:00")}
+}
+
+// startingOnFirstDay returns the shortest interval, from the given one on, with which an item that is due at this
+// minute can start on 1 January 1970. Up to Ceph 20, the mgr drops the date of a start time, and counts from that day.
+func startingOnFirstDay(every Interval, due time.Time) Interval {
+	if every <= day {
+		return every
+	}
+	minute := Interval(due.Unix() / 60)
+	for longer := every; longer < 2*every; longer++ {
+		start := minute % longer
+		if start > 0 && start < day && ParseInterval(longer.String()) != 0 {
+			return longer
+		}
+	}
+	return every
 }
 
 // MayBeFallback returns whether FallbackItem can have made the item.
@@ -126,7 +144,7 @@ func (s Schedule) Interval() (found Interval) {
 	return found
 }
 
-// IsFallback returns whether sets take the place of the schedule's snapshots.
+// IsFallback returns whether the volume agent's snapshots take the place of the schedule's.
 func (s Schedule) IsFallback() bool { return s.SetsEvery != 0 }
 
 // Chosen is like Interval, but returns zero for a fallback, whose interval nobody has asked for.

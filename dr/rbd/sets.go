@@ -48,6 +48,8 @@ type SetMember struct {
 	// It loses its PreviousSet if the image no longer has the snapshots that it describes, or this Size.
 	Label SetLabel `json:"label"`
 	Size  int64    `json:"size"`
+	// NeedsWatchers is true if all clients of the image have to answer, and not only the owner of its lock.
+	NeedsWatchers bool `json:"needsWatchers"`
 }
 
 // TakenSet is the result of TakeSet.
@@ -58,7 +60,17 @@ type TakenSet struct {
 	ID time.Time `json:"id"`
 	// Snapshots has the ID of each member's mirror snapshot, in their order.
 	Snapshots []uint64 `json:"snapshots"`
+	// Mappings has the address of the client that has mapped each member, or "" if none is known.
+	Mappings []string `json:"mappings"`
 }
+
+// TakeSet and Pool.TakeSingle fail with these numbers before they have requested any lock.
+const (
+	// SilentOwner means that Ceph would have blocklisted the client that holds a lock.
+	SilentOwner = 112
+	// SilentWatcher means that the application would have waited for another client, such as the peer's rbd-mirror.
+	SilentWatcher = 113
+)
 
 // CanTakeSets returns whether the script's librbd has the transient lock mode, which came with Ceph 19.2.4 and 20.2.1.
 func CanTakeSets(ctx context.Context, call Caller) (bool, error) {
@@ -72,6 +84,22 @@ func TakeSet(ctx context.Context, call Caller, members []SetMember) (TakenSet, e
 	return ask[TakenSet](ctx, Pool{Call: call}, "take_set", members)
 }
 
+// TakeSingle takes an ordinary mirror snapshot of a primary image, and returns the address of the client that has
+// mapped it, or "". needsWatchers is as in SetMember.
+func (p Pool) TakeSingle(ctx context.Context, image string, needsWatchers bool) (string, error) {
+	return ask[string](ctx, p, "take_single", image, needsWatchers)
+}
+
+// IsOwnerSilent returns whether a client holds the image's lock, and doesn't answer within two seconds.
+func (p Pool) IsOwnerSilent(ctx context.Context, image string) (bool, error) {
+	return ask[bool](ctx, p, "is_owner_silent", image)
+}
+
+// BlocklistedAddresses returns the addresses of the clients that the OSDs refuse.
+func BlocklistedAddresses(ctx context.Context, call Caller) ([]string, error) {
+	return ask[[]string](ctx, Pool{Call: call}, "blocklisted")
+}
+
 // ScheduledImage identifies an image for Pool.SetFallback.
 type ScheduledImage struct {
 	Name string `json:"name"`
@@ -82,6 +110,14 @@ type ScheduledImage struct {
 // follows that after the first call that comes more than a minute later, unless isUrgent is true. That is much cheaper.
 func (p Pool) SetFallback(ctx context.Context, images []ScheduledImage, item ScheduleItem, isUrgent bool) error {
 	return p.do(ctx, "set_fallback", images, item, isUrgent)
+}
+
+// CopyFallback gives the images an item that SetFallback has given to the source, and normally sends no command to the
+// mgr. The mgr keeps to their old schedules, whatever those are, until a command comes more than a minute later.
+func (p Pool) CopyFallback(
+	ctx context.Context, images []ScheduledImage, item ScheduleItem, source ScheduledImage,
+) error {
+	return p.do(ctx, "copy_fallback", images, item, source)
 }
 
 // Clock returns the time in the cluster, to the second.

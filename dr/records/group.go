@@ -7,7 +7,8 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/dr/rbd"
 )
 
-// LastSet is the last set that a primary image has been a part of.
+// LastSet is the last set that a primary image has been a part of, and what else the volume agent has to remember about
+// its snapshots.
 type LastSet struct {
 	// Set is the time of the set, and Snapshot is the ID of the image's mirror snapshot in it.
 	Set      time.Time `json:"set"`
@@ -16,11 +17,28 @@ type LastSet struct {
 	ID time.Time `json:"id,omitzero"`
 	// IsMember is false while the image is joining the group.
 	IsMember bool `json:"member,omitempty"`
-	// Interval is the time between the sets that the volume agent takes. It is written before the agent replaces the
+	// Interval is the time between the volume agent's snapshots. It is written before the agent replaces the
 	// image's schedule with a fallback, and is zero if only a command has taken sets.
 	Interval rbd.Interval `json:"minutes,omitempty"`
 	// Size is the number of images that have taken part.
 	Size int `json:"size,omitempty"`
+
+	// Single is when the agent last took a snapshot of the image by itself, or zero if a set has followed.
+	Single time.Time `json:"single,omitzero"`
+	// AwaySince is when the owner of a lock was first found silent, or zero if the agent has taken a snapshot since.
+	AwaySince time.Time `json:"awaySince,omitzero"`
+	// Mapping is the address of the last client that was seen to have mapped the image. IsBlocklisted outlasts that
+	// client's entry in the blocklist, because the mapping stays broken.
+	Mapping       string `json:"mapping,omitempty"`
+	IsBlocklisted bool   `json:"blocklisted,omitempty"`
+}
+
+// WithMapping returns the record after a snapshot that has found a mapping at this address, which can be empty.
+func (l LastSet) WithMapping(address string) LastSet {
+	if address != "" {
+		l.Mapping, l.IsBlocklisted = address, false
+	}
+	return l
 }
 
 // SetID returns the ID of the set.

@@ -75,7 +75,7 @@ var (
 
 // These tables are about the sets of consistency groups. Only the cluster that has written them reads them.
 var (
-	// LastSets describes each primary image in a group, by its name. The agent and volume rehearse write it.
+	// LastSets describes the snapshots of each primary image, by its name. The agent and volume rehearse write it.
 	LastSets = Table[LastSet]{Object: v1alpha1.SetsObject, Prefix: "last/"}
 	// FencedRuns has one record, whose key is empty. A forced failover adds to it before it restarts rbd-mirror.
 	FencedRuns = Table[[]MirrorRun]{Object: v1alpha1.SetsObject, Prefix: "fenced"}

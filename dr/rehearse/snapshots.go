@@ -49,7 +49,7 @@ func (s *site) takeSet(ctx context.Context, volumes []*rehearsedVolume) error {
 	if err := volume.ForEach(sides, func(m *volume.Side) error { return observe.Refresh(ctx, m) }); err != nil {
 		return err
 	}
-	taken, err := change.TakeSet(ctx, s.Runner, sides, 0)
+	taken, err := change.TakeSet(ctx, s.Runner, sides, 0, false)
 	for i, v := range volumes {
 		snapshot := v.From.Image.Newest()
 		if err == nil && !s.DryRun {

@@ -28,9 +28,7 @@ func explainAge(d observe.Direction, applied, expected rbd.Interval, now time.Ti
 	next := slices.IndexFunc(original.Snapshots,
 		func(s rbd.Snapshot) bool { return s.IsOwn() && !copied.HasReceived(s.ID) })
 	if schedule := d.There.Schedule; next < 0 && schedule != nil && schedule.IsFallback() {
-		return "", obstacle.Refuse("the volume agent in %s has stopped taking the sets of its consistency group, so "+
-			"Ceph only takes a snapshot every %s. Check that agent, or run volume protect to get the ordinary "+
-			"schedule back", originalCluster, schedule.Interval())
+		return "", explainFallback(d.There)
 	}
 	if next < 0 {
 		return stuckScheduler, volume.CheckScheduleKept(originalCluster, original, applied, now)

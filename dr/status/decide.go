@@ -55,6 +55,7 @@ var volumeChecks = []func(*verdict){
 var siteChecks = []func(*verdict, observe.Direction){
 	checkUnmanaged, checkNotShadowed, checkObjects, checkPrimary, checkStandby, checkDeleteDelay, checkGuard,
 	checkEncryption, checkAgentImage, checkToolbox, checkMapping, checkPoints, checkMetadataSize,
+	checkNotBlocklisted,
 }
 
 // verdict is a Status while the checks add to it.

@@ -19,7 +19,7 @@ from ops.execution import Failure
 
 # These operations need space. Their first argument is the name of an image.
 NEED_SPACE = {"clone", "keep", "grow", "flatten", "save", "promote_by_force", "restore", "replace_snapshots", "rewrite",
-              "copy_for_undeletion", "undelete"}
+              "copy_for_undeletion", "undelete", "take_single"}
 # The same for the actions of the operations "mirror" and "schedule".
 ACTIONS_NEEDING_SPACE = {"enable", "snapshot", "demote", "promote", "add"}
 
@@ -45,7 +45,7 @@ def image_needing_space(operation, args):
     """Returns the name of the image for which a request needs space, or None."""
     if operation in NEED_SPACE:
         return args[0]
-    if operation == "set_fallback":
+    if operation in ("set_fallback", "copy_fallback"):
         return args[0][0]["name"]
     if operation in ("mirror", "schedule") and args[0] in ACTIONS_NEEDING_SPACE:
         return args[1]

@@ -10,7 +10,7 @@ that have started run to their end, unless they call fail_if_caller_is_gone.
 """
 from ops import (clones, failover, fallbacks, fencing, fullness, images, mapping, mirror_status, mirroring, objects,
                  omaps, peer_keys, pools, preflight, progress, removal, restore, restrictions, sets, transport,
-                 undeletion, verify)
+                 undeletion, verify, watchers)
 
 OPERATIONS = {function.__name__: function for function in (
     preflight.preflight,
@@ -31,7 +31,9 @@ OPERATIONS = {function.__name__: function for function in (
 
     mirroring.await_schedule, mirroring.mirror, mirroring.schedule, mirroring.delete_delay,
 
-    sets.can_take_sets, sets.take_set, sets.clock, fallbacks.set_fallback,
+    sets.can_take_sets, sets.take_set, sets.take_single, sets.clock, fallbacks.set_fallback, fallbacks.copy_fallback,
+
+    watchers.is_owner_silent, watchers.blocklisted,
 
     clones.clone, clones.keep, clones.grow, clones.flatten,
 
