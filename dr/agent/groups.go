@@ -138,7 +138,7 @@ func (r *round) describePrimary(ctx context.Context, taking []*agentVolume) prim
 		hasFallback: true,
 	}
 	for i, v := range taking {
-		s, standby := v.From, v.standby()
+		s := v.From
 		described.members = append(described.members, v.asMember())
 
 		// A record that can't be read only leads to an attempt, which reports that.

@@ -68,10 +68,10 @@ type Site struct {
 	ToolboxFault string
 	// OutdatedPod is the name of a pod that uses the image, although the other cluster has taken it over by force.
 	OutdatedPod string
-	// OutdatedCaution precedes the advice to stop that pod.
-	OutdatedCaution pvc.Caution
 	// BlocklistedPods are the names of the pods whose mapping of a primary image Ceph has blocklisted.
 	BlocklistedPods []string
+	// Caution precedes the advice to stop one of those pods, or OutdatedPod.
+	Caution pvc.Caution
 	// Schedule is that of a primary image.
 	Schedule *rbd.Schedule
 	// The next four fields are about a copy. DataPool is the result of rbd.Pool.DataPoolFor.

@@ -124,7 +124,7 @@ func readBlocklistedPods(ctx context.Context, s *Site) error {
 	for _, pod := range pods {
 		// A pending pod has yet to map the volume.
 		if s.IsUsedBy(pod) && pod.Status.Phase != corev1.PodPending && pod.DeletionTimestamp == nil {
-			s.BlocklistedPods = append(s.BlocklistedPods, pod.Name)
+			s.BlocklistedPods, s.Caution = append(s.BlocklistedPods, pod.Name), s.StopCaution(ctx)
 		}
 	}
 	return err

@@ -194,7 +194,7 @@ func readUsers(ctx context.Context, d Direction) {
 	}
 	if d.There.IsRead && d.Incoming().Reversed().IsOutdated() {
 		pod, err := s.RunningPod(ctx)
-		s.OutdatedPod, s.OutdatedCaution = pod, s.StopCaution(ctx)
+		s.OutdatedPod, s.Caution = pod, s.StopCaution(ctx)
 		s.keep(err)
 	}
 }

@@ -68,7 +68,7 @@ func checkAgreement(v *verdict) {
 	// In a split-brain, a pod whose writes are going to be discarded is the most urgent part.
 	for _, d := range v.seen.Directions() {
 		if pod := d.Here.OutdatedPod; pod != "" {
-			v.addAs(outdatedPod, d.Incoming().Reversed().OutdatedPodError(pod, d.Here.OutdatedCaution))
+			v.addAs(outdatedPod, d.Incoming().Reversed().OutdatedPodError(pod, d.Here.Caution))
 		}
 	}
 	for _, err := range volume.SplitErrors(p.CheckAgreement()) {

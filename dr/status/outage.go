@@ -14,8 +14,9 @@ import (
 // checkNotBlocklisted names the pods that can no longer write to the volume.
 func checkNotBlocklisted(v *verdict, d observe.Direction) {
 	for _, pod := range d.Here.BlocklistedPods {
-		v.addProblem("Ceph has blocklisted its mapping for pod %s in %s, so that pod gets I/O errors. Stop the pod "+
-			"until its node has released the volume, and then start it again (%s)", pod, d.Here.Cluster.Name,
+		v.addProblem("Ceph has blocklisted its mapping for pod %s in %s, so that pod gets I/O errors. %s (%s)", pod,
+			d.Here.Cluster.Name,
+			d.Here.Caution.Before("Stop the pod until its node has released the volume, and then start it again"),
 			advice.Docs+"use/storage-class.md#io-errors-after-a-short-outage-of-a-node")
 	}
 }
