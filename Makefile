@@ -146,7 +146,7 @@ format: $(LINTER) ## Format the code
 
 .PHONY: verify
 verify: ## Check go.mod and go.sum of all modules, and that the generated files are current
-	@for module in . e2e/support/assets/programs hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
+	@for module in . e2e/support/assets/programs e2e/support/assets/apiserver hack/tools $(IMAGE_MODULE) $(CHART_MODULE) $(ACTIONLINT_MODULE); do \
 	  go -C $$module mod tidy -diff; done
 	@e2e/support/assets/versions.sh
 	@sums() { find api docs manifests -type f -exec sha256sum {} + | sort; }; before=$$(sums); go generate .; \

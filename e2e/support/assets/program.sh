@@ -7,12 +7,12 @@
 #
 # With ROOK_CLUSTERSET_CONDA=1, the older programs of conda.sh come before the archive, if micromamba can download them.
 #
-# With --exact as the first argument, all programs have the version of e2e/assets/programs/go.mod: none is taken from
+# With --exact as the first argument, all programs have the version of apiserver/go.mod or programs/go.mod: none is taken from
 # KUBEBUILDER_ASSETS, the PATH or conda-forge.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-dir=$cache/programs-$(keyed "" program.sh common.sh programs)
+dir=$cache/programs-$(keyed "" program.sh common.sh programs apiserver)
 
 # supported PATH succeeds for Kubernetes 1.32 or later and for etcd 3.5 or later.
 supported() {
@@ -54,7 +54,7 @@ download() {
 	local tool=$dir/setup-envtest version path
 	[ -z "$tried" ] || return 1
 	tried=1
-	version=$(version programs k8s.io/kubernetes)
+	version=$(version apiserver k8s.io/kubernetes)
 	version=${version#v}
 	if [ ! -x "$tool" ]; then
 		say "compiling setup-envtest, which downloads etcd, kube-apiserver and kubectl (once) ..."
@@ -69,8 +69,9 @@ download() {
 
 # compile NAME compiles a program from its Go module.
 compile() {
-	local version minor package linker='' name=k8s.io/component-base/version
-	version=$(version programs k8s.io/kubernetes)
+	local version minor package module=programs linker='' name=k8s.io/component-base/version
+	[ "$1" != kube-apiserver ] || module=apiserver
+	version=$(version "$module" k8s.io/kubernetes)
 	minor=${version#v1.}
 	case $1 in
 	etcd) package=go.etcd.io/etcd/server/v3 version=$(version programs "$package") ;;
@@ -79,7 +80,7 @@ compile() {
 	*) package=k8s.io/kubernetes/cmd/$1 linker="-X $name.gitVersion=$version -X $name.gitMajor=1 -X $name.gitMinor=${minor%%.*}" ;;
 	esac
 	say "compiling $1 $version (once) ..."
-	build programs "$dir/$1.building" "$package" "$linker" && mv "$dir/$1.building" "$dir/$1" && printf '%s\n' "$dir/$1"
+	build "$module" "$dir/$1.building" "$package" "$linker" && mv "$dir/$1.building" "$dir/$1" && printf '%s\n' "$dir/$1"
 }
 
 mkdir -p "$dir"

@@ -74,7 +74,7 @@ func serveArchives(t *testing.T, version string) string {
 }
 
 func TestInstalledProgramsAreUsedBeforeDownloadedOnes(t *testing.T) {
-	version, err := exec.Command("go", "-C", "programs", "list", "-m", "-f", "{{.Version}}", "k8s.io/kubernetes").
+	version, err := exec.Command("go", "-C", "apiserver", "list", "-m", "-f", "{{.Version}}", "k8s.io/kubernetes").
 		Output()
 	require.NoError(t, err)
 	wanted := strings.TrimSpace(string(version))

@@ -21,7 +21,7 @@ compare() {
 	return 1
 }
 
-compare programs ./... k8s.io/kubernetes/cmd/kube-apiserver go.etcd.io/etcd/server/v3
+compare programs ./... k8s.io/kubernetes/cmd/kubectl go.etcd.io/etcd/server/v3
 compare ../../../.ci/tools/chart ./... helm.sh/helm/v4/cmd/helm
 
 for pattern in "${not_inlined[@]}"; do
