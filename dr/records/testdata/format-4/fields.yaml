@@ -69,6 +69,7 @@ metadata of a saved image:
 metadata rook-clusterset.io/map-options:
   after: text
   before: text
+  locked: text
 metadata rook-clusterset.io/set:
   globalID: text
   members: text
@@ -107,10 +108,13 @@ omap rook-clusterset.peer-records, key claim/*:
   image: text
   labels:
     key: text
+  lacksLabels: true
+  managedBy: text
   needs:
     bytes: 1
     pool: text
   refusal: text
+  unlisted: 1
 omap rook-clusterset.peer-records, key mons*:
   addresses:
   - text
@@ -155,6 +159,23 @@ omap rook-clusterset.peer-records, key volume/*:
   released:
     since: "2000-01-01T00:00:00Z"
   repairProblem: text
+  replay:
+    complete: 1
+    dataTime: "2000-01-01T00:00:00Z"
+    failed: "2000-01-01T00:00:00Z"
+    imageID: text
+    interrupted: true
+    newest: 1
+    restarted: "2000-01-01T00:00:00Z"
+    source: 1
+    stopped: true
+    suspicion:
+      notBefore: "2000-01-01T00:00:00Z"
+      snapshot: 1
+      writtenSince: "2000-01-01T00:00:00Z"
+    torn: 1
+    watchers:
+    - text
 omap rook-clusterset.records, key agent*:
   guardProblem: text
   imageFault: text
@@ -167,10 +188,13 @@ omap rook-clusterset.records, key claim/*:
   image: text
   labels:
     key: text
+  lacksLabels: true
+  managedBy: text
   needs:
     bytes: 1
     pool: text
   refusal: text
+  unlisted: 1
 omap rook-clusterset.records, key volume/*:
   cannotKeepPoints: true
   firstCopy:
@@ -205,6 +229,23 @@ omap rook-clusterset.records, key volume/*:
   released:
     since: "2000-01-01T00:00:00Z"
   repairProblem: text
+  replay:
+    complete: 1
+    dataTime: "2000-01-01T00:00:00Z"
+    failed: "2000-01-01T00:00:00Z"
+    imageID: text
+    interrupted: true
+    newest: 1
+    restarted: "2000-01-01T00:00:00Z"
+    source: 1
+    stopped: true
+    suspicion:
+      notBefore: "2000-01-01T00:00:00Z"
+      snapshot: 1
+      writtenSince: "2000-01-01T00:00:00Z"
+    torn: 1
+    watchers:
+    - text
 omap rook-clusterset.recovery-points, key *:
   clockAheadSeconds: 1
   damaged: true
@@ -253,13 +294,21 @@ omap rook-clusterset.sets, key fenced*:
 - ended: "2000-01-01T00:00:00Z"
   started: "2000-01-01T00:00:00Z"
 omap rook-clusterset.sets, key last/*:
+  awaySince: "2000-01-01T00:00:00Z"
+  blocklisted: true
   id: "2000-01-01T00:00:00Z"
+  mapping: text
   member: true
   minutes: 1
   set: "2000-01-01T00:00:00Z"
+  single: "2000-01-01T00:00:00Z"
   size: 1
   snapshot: 1
 omap rook-clusterset.verifications, key *:
+  coverage:
+    began: "2000-01-01T00:00:00Z"
+    snapshot: 1
+    writtenSince: "2000-01-01T00:00:00Z"
   damageSeen: "2000-01-01T00:00:00Z"
   dataTime: "2000-01-01T00:00:00Z"
   differentBytes: 1
@@ -275,13 +324,16 @@ omap rook-clusterset.verifications, key *:
 omap rook-clusterset.verifications, key checkpoint/*:
   began: "2000-01-01T00:00:00Z"
   comparedBytes: 1
+  coverage:
+    began: "2000-01-01T00:00:00Z"
+    snapshot: 1
+    writtenSince: "2000-01-01T00:00:00Z"
   damageSeen: "2000-01-01T00:00:00Z"
   dataTime: "2000-01-01T00:00:00Z"
   differentBytes: 1
   images:
   - text
   - text
-  mirrorRestarted: "2000-01-01T00:00:00Z"
   snapshot: 1
   supersedes: "2000-01-01T00:00:00Z"
   totalBytes: 1

@@ -52,19 +52,19 @@ sites:
           rook-clusterset.io/pv: '{"metadata":{"name":"pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"old\",\"labels\":{\"app\":\"old\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-cba06b57-36fa-f67e-54b0-7b561eae9439","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"old","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
         mirrorSnapshots:
         - complete: true
-          id: 416
+          id: 415
           name: .mirror.primary.x
           size: 1048576
           state: primary
           taken: Sat Jan  1 00:00:00 2000
         name: csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439
         primary: true
-        received: 416
+        received: 415
         replay:
           state: up+stopped
         size: 1048576
         snapshotData:
-          "416": aaa.a/256
+          "415": aaa.a/256
       "413":
         created: Sat Jan  1 00:00:00 2000
         features:
@@ -382,14 +382,14 @@ sites:
       rook-clusterset.peer-records:
         volume/csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"pointsProblem":"no
           recovery point has been taken for 3h6m. A point needs two mirror snapshots
-          in a row that arrive without a restart of rbd-mirror, a shrink or a user
-          snapshot between them","group":{"annotation":"false"}}'
-        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","group":{"annotation":"false"}}'
+          in a row that arrive without a resumed transfer, a shrink or a user snapshot
+          between them","group":{"annotation":"false"},"replay":{"imageID":"416","newest":418,"complete":418,"source":414,"dataTime":"2000-01-01T00:00:00Z","watchers":["7/0"]}}'
+        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","group":{"annotation":"false"},"replay":{"imageID":"417","newest":419,"complete":419,"source":415,"dataTime":"2000-01-01T00:00:00Z","watchers":["7/0"]}}'
       rook-clusterset.records:
         agent: '{"time":"2000-01-01T03:07:00Z","mirrorState":"running","peerRead":"2000-01-01T03:07:00Z"}'
         claim/shop/uploads: '{"labels":{"app":"uploads"}}'
-        volume/csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c: '{"globalID":"1","pv":{"metadata":{"name":"pvc-0f2dc3cf-c791-b6cd-1ccb-e949caa07c6b","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"db\",\"labels\":{\"app\":\"db\",\"role\":\"primary\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-7bdc25d1-694e-f984-782a-16f6f1710c1c","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"db","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"}}'
-        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","pv":{"metadata":{"name":"pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"old\",\"labels\":{\"app\":\"old\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-cba06b57-36fa-f67e-54b0-7b561eae9439","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"old","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"released":{"since":"2000-01-01T00:02:30Z"},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"}}'
+        volume/csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c: '{"globalID":"1","pv":{"metadata":{"name":"pvc-0f2dc3cf-c791-b6cd-1ccb-e949caa07c6b","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"db\",\"labels\":{\"app\":\"db\",\"role\":\"primary\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-7bdc25d1-694e-f984-782a-16f6f1710c1c","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"db","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"},"replay":{"imageID":"1","stopped":true}}'
+        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","pv":{"metadata":{"name":"pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"old\",\"labels\":{\"app\":\"old\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-cba06b57-36fa-f67e-54b0-7b561eae9439","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"old","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"released":{"since":"2000-01-01T00:02:30Z"},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"},"replay":{"imageID":"207","stopped":true}}'
       rook-clusterset.verifications: {}
     schedules:
     - image: csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c
@@ -403,7 +403,7 @@ sites:
   west:
     deleteDelay: 604800
     images:
-      "415":
+      "416":
         created: Sat Jan  1 00:00:00 2000
         features:
         - exclusive-lock
@@ -416,27 +416,27 @@ sites:
           rook-clusterset.io/pv: '{"metadata":{"name":"pvc-0f2dc3cf-c791-b6cd-1ccb-e949caa07c6b","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"db\",\"labels\":{\"app\":\"db\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-7bdc25d1-694e-f984-782a-16f6f1710c1c","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"db","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
         mirrorSnapshots:
         - complete: true
-          id: 417
+          id: 418
           name: .mirror.non_primary.x
           size: 1048576
           sourceID: 414
           sourceSite: east
           state: non-primary
-          taken: Sat Jan  1 00:00:00 2000
+          taken: Sat Jan  1 00:00:01 2000
         name: csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c
         replay:
-          began: 946684800
+          began: 946684801
           copied: 256
           dataTime: 946684800
           description: replaying, {"local_snapshot_timestamp":946684800,"replay_state":"idle"}
-          lastUpdate: "2000-01-01 03:07:00"
+          lastUpdate: "2000-01-01 03:07:01"
           open: true
-          reported: "2000-01-01T03:07:00.5Z"
+          reported: "2000-01-01T03:07:01Z"
           state: up+replaying
         size: 1048576
         snapshotData:
-          "417": ./256
-      "418":
+          "418": ./256
+      "417":
         created: Sat Jan  1 00:00:00 2000
         features:
         - exclusive-lock
@@ -449,10 +449,10 @@ sites:
           rook-clusterset.io/pv: '{"metadata":{"name":"pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"old\",\"labels\":{\"app\":\"old\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-cba06b57-36fa-f67e-54b0-7b561eae9439","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"old","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
         mirrorSnapshots:
         - complete: true
-          id: 624
+          id: 419
           name: .mirror.non_primary.x
           size: 1048576
-          sourceID: 416
+          sourceID: 415
           sourceSite: east
           state: non-primary
           taken: Sat Jan  1 00:00:01 2000
@@ -468,7 +468,7 @@ sites:
           state: up+replaying
         size: 1048576
         snapshotData:
-          "624": ./256
+          "419": ./256
     kubernetes:
       Namespace rook-west:
         apiVersion: v1
@@ -699,15 +699,15 @@ sites:
         csi.volume.pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed: cba06b57-36fa-f67e-54b0-7b561eae9439
       rook-clusterset.peer-records:
         claim/shop/uploads: '{"labels":{"app":"uploads"}}'
-        volume/csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c: '{"globalID":"1","pv":{"metadata":{"name":"pvc-0f2dc3cf-c791-b6cd-1ccb-e949caa07c6b","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"db\",\"labels\":{\"app\":\"db\",\"role\":\"primary\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-7bdc25d1-694e-f984-782a-16f6f1710c1c","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"db","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"}}'
-        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","pv":{"metadata":{"name":"pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"old\",\"labels\":{\"app\":\"old\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-cba06b57-36fa-f67e-54b0-7b561eae9439","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"old","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"released":{"since":"2000-01-01T00:02:30Z"},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"}}'
+        volume/csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c: '{"globalID":"1","pv":{"metadata":{"name":"pvc-0f2dc3cf-c791-b6cd-1ccb-e949caa07c6b","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"db\",\"labels\":{\"app\":\"db\",\"role\":\"primary\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-7bdc25d1-694e-f984-782a-16f6f1710c1c","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"db","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"},"replay":{"imageID":"1","stopped":true}}'
+        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","pv":{"metadata":{"name":"pvc-237ece5e-91f7-e83c-3192-ffbffbd61bed","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"old\",\"labels\":{\"app\":\"old\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-cba06b57-36fa-f67e-54b0-7b561eae9439","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"old","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"released":{"since":"2000-01-01T00:02:30Z"},"primarySince":"2000-01-01T00:00:00Z","group":{"annotation":"false"},"replay":{"imageID":"207","stopped":true}}'
       rook-clusterset.records:
         agent: '{"time":"2000-01-01T03:07:00Z","mirrorState":"running","peerRead":"2000-01-01T03:07:00Z"}'
         volume/csi-vol-7bdc25d1-694e-f984-782a-16f6f1710c1c: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"pointsProblem":"no
-          recovery point has been taken for 3h7m. A point needs two mirror snapshots
-          in a row that arrive without a restart of rbd-mirror, a shrink or a user
-          snapshot between them","group":{"annotation":"false"}}'
-        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","group":{"annotation":"false"}}'
+          recovery point has been taken for 3h6m. A point needs two mirror snapshots
+          in a row that arrive without a resumed transfer, a shrink or a user snapshot
+          between them","group":{"annotation":"false"},"replay":{"imageID":"416","newest":418,"complete":418,"source":414,"dataTime":"2000-01-01T00:00:00Z","watchers":["7/0"]}}'
+        volume/csi-vol-cba06b57-36fa-f67e-54b0-7b561eae9439: '{"globalID":"207","group":{"annotation":"false"},"replay":{"imageID":"417","newest":419,"complete":419,"source":415,"dataTime":"2000-01-01T00:00:00Z","watchers":["7/0"]}}'
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
 time: "2000-01-01T03:07:30Z"

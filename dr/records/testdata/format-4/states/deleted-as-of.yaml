@@ -190,7 +190,7 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.peer-records:
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"}}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"},"replay":{"imageID":"208","newest":1446,"complete":1446,"source":1445,"dataTime":"2000-01-01T00:02:04Z","watchers":["7/0"]}}'
       rook-clusterset.records:
         agent: '{"time":"2000-01-01T00:02:41.643956264Z","mirrorState":"running","peerRead":"2000-01-01T00:02:41.643956264Z"}'
       rook-clusterset.verifications: {}
@@ -477,7 +477,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          MDLZQT6NERHJV6Y6UDA6VRIU6O: '{"holder":"a test","since":"2000-01-01T00:03:11Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          LLTVFZU3GRMNVXE7ISDCJXWMDT: '{"holder":"a test","since":"2000-01-01T00:03:11Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks

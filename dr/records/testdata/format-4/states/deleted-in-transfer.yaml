@@ -1,6 +1,6 @@
-counter: 623
+counter: 625
 expectedData:
-  a: bbb.b/256
+  a: ccc.c/256
 expectedTimes:
   as of: "2000-01-01T00:00:00Z"
 legend:
@@ -8,6 +8,9 @@ legend:
     label: torn
     modified: 946684802
   b:
+    label: torn
+    modified: 946684803
+  c:
     label: first
     modified: 946684801
 linkIsCutSince: "2000-01-01T00:00:04Z"
@@ -163,7 +166,7 @@ sites:
         - exclusive-lock
         - non-primary
         globalID: "1"
-        head: aab.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bbbb.bb
+        head: aabbcccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cccc.cc
         metadata:
           conf_rbd_default_map_options: notrim,noshare
           rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
@@ -188,7 +191,7 @@ sites:
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         replay:
           began: 946684802
-          copied: 2
+          copied: 4
           dataTime: 946684800
           description: replaying, {"local_snapshot_timestamp":0,"replay_state":"syncing"}
           lastUpdate: "2000-01-01 00:00:01"
@@ -198,7 +201,7 @@ sites:
         size: 1048576
         snapshotData:
           "209": ./256
-          "621": bbb.b/256
+          "621": ccc.c/256
     kubernetes:
       Namespace rook-west:
         apiVersion: v1
@@ -328,23 +331,23 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
     trash:
-    - expires: "2000-01-08T00:00:03Z"
+    - expires: "2000-01-08T00:00:03.5Z"
       imageID: "208"
-      moved: "2000-01-01T00:00:03Z"
+      moved: "2000-01-01T00:00:03.5Z"
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
 time: "2000-01-01T00:00:04Z"
 ---
 after: 'write 1, west: copy_for_undeletion'
-counter: 624
+counter: 626
 sites:
   west:
     images:
-      "624":
+      "626":
         created: Sat Jan  1 00:00:04 2000
         features:
         - exclusive-lock
-        head: bbb.b/256
+        head: ccc.c/256
         metadata:
           conf_rbd_default_map_options: notrim,noshare
           rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
@@ -354,7 +357,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          XOHGBASY7A7N52QP4LITIEXFNB: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          WHE2GDXFXHUFC6ANTZZEVSB5DL: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -364,7 +367,7 @@ after: 'write 2, west: set_metadata'
 sites:
   west:
     images:
-      "624":
+      "626":
         metadata:
           rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"1d"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"west.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-west-0000000000000002-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-west","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool"},"controllerPublishSecretRef":{"name":"provisioner-of-west","namespace":"rook-west"},"nodeStageSecretRef":{"name":"node-of-west","namespace":"rook-west"},"nodePublishSecretRef":{"name":"provisioner-of-west","namespace":"rook-west"},"controllerExpandSecretRef":{"name":"provisioner-of-west","namespace":"rook-west"},"nodeExpandSecretRef":{"name":"provisioner-of-west","namespace":"rook-west"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
 ---
@@ -375,18 +378,18 @@ sites:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"624","snapshot":0,"data":{"time":"2000-01-01T00:00:01Z","isUpperBound":true},"undeleting":true}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"626","snapshot":0,"data":{"time":"2000-01-01T00:00:01Z","isUpperBound":true},"undeleting":true}'
 ---
 after: 'write 4, west: undelete'
-counter: 626
+counter: 628
 sites:
   west:
     images:
-      "624":
-        globalID: "625"
+      "626":
+        globalID: "627"
         mirrorSnapshots:
         - complete: true
-          id: 626
+          id: 628
           name: .mirror.primary.x
           size: 1048576
           state: primary
@@ -396,7 +399,7 @@ sites:
         replay:
           state: up+stopped
         snapshotData:
-          "626": bbb.b/256
+          "628": ccc.c/256
 ---
 after: 'write 5, west: patch PersistentVolume'
 sites:
@@ -405,7 +408,7 @@ sites:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"624","snapshot":0,"data":{"time":"2000-01-01T00:00:01Z","isUpperBound":true}}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"626","snapshot":0,"data":{"time":"2000-01-01T00:00:01Z","isUpperBound":true}}'
 ---
 after: 'write 6, west: schedule add'
 sites:

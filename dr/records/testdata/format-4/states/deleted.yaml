@@ -320,9 +320,9 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
     trash:
-    - expires: "2000-01-08T00:00:03Z"
+    - expires: "2000-01-08T00:00:03.5Z"
       imageID: "208"
-      moved: "2000-01-01T00:00:03Z"
+      moved: "2000-01-01T00:00:03.5Z"
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
 time: "2000-01-01T00:00:04Z"
@@ -334,7 +334,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          WMSZM3BWJDCXCPH3ZHDOXQ5HFB: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          VRRNRBWR5RWDDHPU2YUT4LRNNR: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks

@@ -4,7 +4,7 @@ expectedData:
 legend:
   a:
     label: discarded
-    modified: 946684804
+    modified: 946684803
   b:
     label: first
     modified: 946684800
@@ -13,10 +13,10 @@ legend:
     modified: 946684801
   d:
     label: in west
-    modified: 946684804
+    modified: 946684803
   e:
     label: second
-    modified: 946684802
+    modified: 946684803
   f:
     label: first
     modified: 946684801
@@ -213,7 +213,7 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         primary: true
         replay:
@@ -358,14 +358,14 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.journal:
-        forced-failover/shop/EANX4WLAPRH4LMRZK3RDQZYOQZ: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:03Z","ended":"2000-01-01T00:00:04Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
+        forced-failover/shop/SE3KZG6TCB7V3GKRSDQU5KRBKW: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:03Z","ended":"2000-01-01T00:00:03.5Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
     schedules:
     - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
-time: "2000-01-01T00:00:04Z"
+time: "2000-01-01T00:00:03.5Z"
 ---
 after: 'write 1, east: patch PersistentVolume'
 sites:
@@ -374,7 +374,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          JHC66ERLMOE5TP7O5ZKI2HHGX3: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          AVVLD6SFSIXBFHKVMQXL5PUT32: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -389,7 +389,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          JHC66ERLMOE5TP7O5ZKI2HHGX3: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          AVVLD6SFSIXBFHKVMQXL5PUT32: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -422,7 +422,7 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: demoted
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         primary: null
         snapshotData:
           "1239": aaaab/256
@@ -447,13 +447,13 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1240
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         snapshotData:
           "1240": ddedd/256
 ---
@@ -462,18 +462,18 @@ counter: 1704
 legend:
   g:
     label: in west
-    modified: 946684807
+    modified: 946684806
   h:
     label: second
-    modified: 946684806
+    modified: 946684805
   i:
     label: first
-    modified: 946684806
+    modified: 946684805
 sites:
   east:
     images:
       "1241":
-        created: Sat Jan  1 00:00:05 2000
+        created: Sat Jan  1 00:00:04 2000
         features:
         - exclusive-lock
         - non-primary
@@ -496,11 +496,11 @@ sites:
         replay:
           began: 946684806
           copied: 256
-          dataTime: 946684804
+          dataTime: 946684803
           description: replaying, {"local_snapshot_timestamp":0,"replay_state":"syncing"}
           lastUpdate: "2000-01-01 00:00:05"
           open: true
-          reported: "2000-01-01T00:00:05.5Z"
+          reported: "2000-01-01T00:00:05Z"
           state: up+replaying
         size: 1048576
         snapshotData:
@@ -512,14 +512,14 @@ sites:
           annotations:
             rook-clusterset.io/discarded-image: null
     trash:
-    - expires: "2000-01-08T00:00:04.5Z"
+    - expires: "2000-01-08T00:00:04Z"
       imageID: "1"
-      moved: "2000-01-01T00:00:04.5Z"
+      moved: "2000-01-01T00:00:04Z"
   west:
     images:
       "208":
         received: 1240
-time: "2000-01-01T00:00:07.332770386Z"
+time: "2000-01-01T00:00:06.832770386Z"
 ---
 after: 'write 6, west: mirror snapshot'
 counter: 1705
@@ -536,26 +536,26 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1240
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1705
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:07 2000
+          taken: Sat Jan  1 00:00:06 2000
         snapshotData:
           "1705": ddedd/256
     kubernetes:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         data:
-          43A7EQ6DAKSASSUXPAYB4KNKIR: '{"holder":"a test","since":"2000-01-01T00:00:07Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
-          JHC66ERLMOE5TP7O5ZKI2HHGX3: null
+          AVVLD6SFSIXBFHKVMQXL5PUT32: null
+          WVCVTZFN2JVGWJARZT7ZJO2PJT: '{"holder":"a test","since":"2000-01-01T00:00:06Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
 ---
 after: 'write 7, west: mirror snapshot'
 counter: 1707
@@ -574,7 +574,7 @@ sites:
           taken: Sat Jan  1 00:00:07 2000
         replay:
           began: 946684807
-          dataTime: 946684807
+          dataTime: 946684806
         snapshotData:
           "1706": gghgg/256
   west:
@@ -586,34 +586,34 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1240
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1705
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:07 2000
+          taken: Sat Jan  1 00:00:06 2000
         - complete: true
           id: 1707
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:08 2000
+          taken: Sat Jan  1 00:00:07 2000
         received: 1705
         snapshotData:
           "1707": ddedd/256
     kubernetes:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         data:
-          43A7EQ6DAKSASSUXPAYB4KNKIR: null
-          FK6E26EP44HWEFV3PIE2KHU3AR: '{"holder":"a test","since":"2000-01-01T00:00:08Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
-time: "2000-01-01T00:00:08.053583374Z"
+          66GIZ7JV7AT7CT4H6Z62P3NAJ6: '{"holder":"a test","since":"2000-01-01T00:00:07Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          WVCVTZFN2JVGWJARZT7ZJO2PJT: null
+time: "2000-01-01T00:00:07.553583374Z"
 ---
 after: 'write 8, east: set_omap'
 counter: 1708
@@ -632,26 +632,26 @@ sites:
           taken: Sat Jan  1 00:00:08 2000
         replay:
           began: 946684808
-          dataTime: 946684808
+          dataTime: 946684807
         snapshotData:
           "1708": gghgg/256
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:09Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:08Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:08Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:07Z","coverage":{"snapshot":1707,"began":"2000-01-01T00:00:08.579897178Z"}}'
   west:
     images:
       "208":
         received: 1707
     kubernetes:
       ConfigMap rook-west/rook-clusterset-volume-locks: null
-time: "2000-01-01T00:00:09.079897178Z"
+time: "2000-01-01T00:00:08.579897178Z"
 ---
 after: 'write 9, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:09Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:08Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:08Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:07Z","coverage":{"snapshot":1707,"began":"2000-01-01T00:00:08.579897178Z"}}'
 ---
 after: 'write 10, west: mirror snapshot'
 counter: 1709
@@ -661,7 +661,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          MW6VRIWQY2LF6AFG2A4MSC7ZGW: '{"holder":"a test","since":"2000-01-01T00:00:09Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          TFNYDGKITEF5QUCMZNJJ2CQYNO: '{"holder":"a test","since":"2000-01-01T00:00:08Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -675,38 +675,38 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1240
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1705
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:07 2000
+          taken: Sat Jan  1 00:00:06 2000
         - complete: true
           id: 1707
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:08 2000
+          taken: Sat Jan  1 00:00:07 2000
         - complete: true
           id: 1709
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:09 2000
+          taken: Sat Jan  1 00:00:08 2000
         snapshotData:
           "1709": ddedd/256
     kubernetes:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          MW6VRIWQY2LF6AFG2A4MSC7ZGW: '{"holder":"a test","since":"2000-01-01T00:00:09Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          TFNYDGKITEF5QUCMZNJJ2CQYNO: '{"holder":"a test","since":"2000-01-01T00:00:08Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -729,7 +729,7 @@ sites:
           taken: Sat Jan  1 00:00:09 2000
         replay:
           began: 946684809
-          dataTime: 946684809
+          dataTime: 946684808
         snapshotData:
           "1710": gghgg/256
   west:
@@ -740,8 +740,8 @@ sites:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/planned-demotion: "2000-01-01T00:00:10Z"
-time: "2000-01-01T00:00:10.106210982Z"
+            rook-clusterset.io/planned-demotion: "2000-01-01T00:00:09Z"
+time: "2000-01-01T00:00:09.606210982Z"
 ---
 after: 'write 12, west: mirror demote'
 counter: 1711
@@ -758,37 +758,37 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1240
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:04 2000
+          taken: Sat Jan  1 00:00:03 2000
         - complete: true
           id: 1705
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:07 2000
+          taken: Sat Jan  1 00:00:06 2000
         - complete: true
           id: 1707
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:08 2000
+          taken: Sat Jan  1 00:00:07 2000
         - complete: true
           id: 1709
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:09 2000
+          taken: Sat Jan  1 00:00:08 2000
         - complete: true
           id: 1711
           name: .mirror.primary.x
           size: 1048576
           state: demoted
-          taken: Sat Jan  1 00:00:10 2000
+          taken: Sat Jan  1 00:00:09 2000
         primary: null
         snapshotData:
           "1711": ddedd/256
@@ -810,7 +810,7 @@ sites:
           taken: Sat Jan  1 00:00:10 2000
         replay:
           began: 946684810
-          dataTime: 946684810
+          dataTime: 946684809
           description: null
           lastUpdate: null
           open: null
@@ -819,21 +819,21 @@ sites:
           "1712": gghgg/256
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:11Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:10Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:11Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:09Z","coverage":{"snapshot":1711,"began":"2000-01-01T00:00:11.067505439Z"}}'
   west:
     images:
       "208":
         received: 1711
         replay:
           state: up+unknown
-time: "2000-01-01T00:00:11.567505439Z"
+time: "2000-01-01T00:00:11.067505439Z"
 ---
 after: 'write 14, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:11Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:10Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:11Z","images":["208","1241"],"dataTime":"2000-01-01T00:00:09Z","coverage":{"snapshot":1711,"began":"2000-01-01T00:00:11.067505439Z"}}'
 ---
 after: 'write 15, west: patch PersistentVolume'
 sites:

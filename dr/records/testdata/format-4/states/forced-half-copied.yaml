@@ -395,7 +395,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          OKLFHJBKIZUZU62J4ED6JWIGZA: '{"holder":"a test","since":"2000-01-01T00:00:05Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          JVSFWK2O2T25UW3R7C2RVXN2MA: '{"holder":"a test","since":"2000-01-01T00:00:05Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -418,7 +418,14 @@ sites:
         saved: '{"imageID":"208","snapshot":1032,"complete":621,"size":1048576}'
         size: 0
 ---
-after: 'write 3, west: delete Pod'
+after: 'write 3, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.sets:
+        fenced: '[{"ended":"2000-01-01T00:00:32Z"}]'
+---
+after: 'write 4, west: delete Pod'
 sites:
   west:
     images:
@@ -433,21 +440,21 @@ sites:
           state: down+stopped
     mirrorRestarts: 1
 ---
-after: 'write 4, west: blocklist'
+after: 'write 5, west: blocklist'
 sites:
   west:
     blocklist:
     - 192.0.2.2:0/1
 ---
-after: 'write 5, west: hide'
+after: 'write 6, west: hide'
 sites:
   west:
     aliases:
       csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-hidden: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
 ---
-after: 'write 6, west: note_differences'
+after: 'write 7, west: note_differences'
 ---
-after: 'write 7, west: promote_by_force'
+after: 'write 8, west: promote_by_force'
 counter: 1036
 sites:
   west:
@@ -470,7 +477,7 @@ sites:
           "1035": deddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfddddfd
           "1036": fff.f/256
 ---
-after: 'write 8, west: restore'
+after: 'write 9, west: restore'
 counter: 1037
 sites:
   west:
@@ -489,18 +496,18 @@ sites:
       "1034":
         saved: null
 ---
-after: 'write 9, west: reveal'
+after: 'write 10, west: reveal'
 sites:
   west:
     aliases: null
 ---
-after: 'write 10, west: remove_image'
+after: 'write 11, west: remove_image'
 sites:
   west:
     images:
       "1034": null
 ---
-after: 'write 11, west: schedule add'
+after: 'write 12, west: schedule add'
 sites:
   west:
     schedules:

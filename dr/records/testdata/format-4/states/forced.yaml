@@ -10,11 +10,11 @@ legend:
     modified: 946684800
   c:
     label: second
-    modified: 946684803
+    modified: 946684802
   d:
     label: first
     modified: 946684801
-linkIsCutSince: "2000-01-01T00:00:04Z"
+linkIsCutSince: "2000-01-01T00:00:03Z"
 sites:
   east:
     deleteDelay: 604800
@@ -357,7 +357,7 @@ sites:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
-time: "2000-01-01T00:00:04Z"
+time: "2000-01-01T00:00:03Z"
 ---
 after: 'write 1, west: patch PersistentVolume'
 sites:
@@ -372,7 +372,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          Z2L2ODGH5UANDEC6WXQ2RBSERX: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          ESD4DV2XQ4T7KEFWC5R2S6CHVG: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":5,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -380,10 +380,17 @@ sites:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:31Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
-time: "2000-01-01T00:00:31.335673048Z"
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:32Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
+time: "2000-01-01T00:00:32.335673048Z"
 ---
-after: 'write 2, west: delete Pod'
+after: 'write 2, west: set_omap'
+sites:
+  west:
+    omaps:
+      rook-clusterset.sets:
+        fenced: '[{"ended":"2000-01-01T00:00:32Z"}]'
+---
+after: 'write 3, west: delete Pod'
 sites:
   west:
     images:
@@ -395,13 +402,13 @@ sites:
           state: down+stopped
     mirrorRestarts: 1
 ---
-after: 'write 3, west: blocklist'
+after: 'write 4, west: blocklist'
 sites:
   west:
     blocklist:
     - 192.0.2.2:0/1
 ---
-after: 'write 4, west: promote_by_force'
+after: 'write 5, west: promote_by_force'
 counter: 828
 sites:
   west:
@@ -415,7 +422,7 @@ sites:
           name: .mirror.primary.x
           size: 1048576
           state: primary
-          taken: Sat Jan  1 00:00:31 2000
+          taken: Sat Jan  1 00:00:32 2000
         primary: true
         replay:
           state: up+stopped
@@ -423,7 +430,7 @@ sites:
           "827": ccccd/256
           "828": ccccd/256
 ---
-after: 'write 5, west: schedule add'
+after: 'write 6, west: schedule add'
 sites:
   west:
     schedules:

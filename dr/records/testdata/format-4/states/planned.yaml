@@ -371,7 +371,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          I6ESZ2JZ4NNUUWROLY7FFY646I: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          IVOU32S7AE2NT6ICCAGOZCPQZT: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -381,7 +381,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          I6ESZ2JZ4NNUUWROLY7FFY646I: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          IVOU32S7AE2NT6ICCAGOZCPQZT: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -418,7 +418,7 @@ sites:
           "621": ccc.c/256
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:02Z","images":["1","208"],"dataTime":"2000-01-01T00:00:01Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:02Z","images":["1","208"],"dataTime":"2000-01-01T00:00:01Z","coverage":{"snapshot":620,"began":"2000-01-01T00:00:02.556235201Z"}}'
 time: "2000-01-01T00:00:02.556235201Z"
 ---
 after: 'write 3, east: set_omap'
@@ -426,7 +426,7 @@ sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:02Z","images":["1","208"],"dataTime":"2000-01-01T00:00:01Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:02Z","images":["1","208"],"dataTime":"2000-01-01T00:00:01Z","coverage":{"snapshot":620,"began":"2000-01-01T00:00:02.556235201Z"}}'
 ---
 after: 'write 4, east: patch PersistentVolume'
 sites:
@@ -501,7 +501,7 @@ sites:
           "828": ddddc/256
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:04Z","images":["1","208"],"dataTime":"2000-01-01T00:00:02Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:04Z","images":["1","208"],"dataTime":"2000-01-01T00:00:02Z","coverage":{"snapshot":827,"began":"2000-01-01T00:00:04.017529658Z"}}'
 time: "2000-01-01T00:00:04.017529658Z"
 ---
 after: 'write 7, east: set_omap'
@@ -509,7 +509,7 @@ sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:04Z","images":["1","208"],"dataTime":"2000-01-01T00:00:02Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T00:00:04Z","images":["1","208"],"dataTime":"2000-01-01T00:00:02Z","coverage":{"snapshot":827,"began":"2000-01-01T00:00:04.017529658Z"}}'
 ---
 after: 'write 8, west: mirror promote'
 counter: 829

@@ -208,7 +208,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          7OS2GDRUFHZ3DNAM47ZFAAR7WP: '{"holder":"a test","since":"2000-01-01T00:00:00Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          PK3AFJOYIBUOOEZ5QBDDPQZCEM: '{"holder":"a test","since":"2000-01-01T00:00:00Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -227,7 +227,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          7OS2GDRUFHZ3DNAM47ZFAAR7WP: '{"holder":"a test","since":"2000-01-01T00:00:00Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          PK3AFJOYIBUOOEZ5QBDDPQZCEM: '{"holder":"a test","since":"2000-01-01T00:00:00Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks

@@ -374,8 +374,12 @@ sites:
           name: no-egress
           namespace: trial
         spec:
+          ingress:
+          - from:
+            - podSelector: {}
           podSelector: {}
           policyTypes:
+          - Ingress
           - Egress
 ---
 after: 'write 3, east: mirror snapshot'
@@ -403,7 +407,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          TJXYWG32C5EN6MVMK6LN22GVZY: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
+          VCNN76CTXR3QUBQTBOSXZLZGZQ: '{"holder":"a test","since":"2000-01-01T00:00:01Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -444,8 +448,8 @@ sites:
     kubernetes:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         data:
-          D3DEJ3NCPYOCYPQBKPR3J7QD6K: '{"holder":"a test","since":"2000-01-01T00:00:02Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
-          TJXYWG32C5EN6MVMK6LN22GVZY: null
+          3774UOYGZ2KRPSVAUHMLDCPZMB: '{"holder":"a test","since":"2000-01-01T00:00:02Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"],"isBrief":true}'
+          VCNN76CTXR3QUBQTBOSXZLZGZQ: null
   west:
     images:
       "208":

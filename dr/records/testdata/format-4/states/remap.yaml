@@ -20,7 +20,7 @@ sites:
         head: '.........aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aaaa.aa'
         metadata:
           conf_rbd_default_map_options: notrim,noshare
-          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare","locked":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"}'
           rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
         mirrorSnapshots:
         - complete: true
@@ -265,14 +265,14 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.peer-records:
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"}}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"},"replay":{"imageID":"208","newest":209,"complete":209,"source":207,"dataTime":"2000-01-01T00:00:00Z","watchers":["7/0"]}}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:32Z","mirrorState":"running","peerRead":"2000-01-01T00:02:32Z"}'
+        agent: '{"time":"2000-01-01T00:02:31Z","mirrorState":"running","peerRead":"2000-01-01T00:02:31Z"}'
         volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:00Z","problem":"it
           was mapped before it got the settings that mirroring needs, so Ceph can
           still damage its copy without an error. Restart the application in this
           cluster once: stop pod app, and start it again when no VolumeAttachment
-          refers to pvc-44d772be-f95e-50a7-145b-e0a878811b53","group":{"annotation":"false"}}'
+          refers to pvc-44d772be-f95e-50a7-145b-e0a878811b53","group":{"annotation":"false"},"replay":{"imageID":"1","stopped":true}}'
       rook-clusterset.verifications:
         remap/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"image":"1","isListed":true,"attachments":["old"]}'
     schedules:
@@ -293,7 +293,7 @@ sites:
         head: bbb.b/256
         metadata:
           conf_rbd_default_map_options: notrim,noshare
-          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare","locked":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"}'
           rook-clusterset.io/pv: '{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}}'
         mirrorSnapshots:
         - complete: true
@@ -319,14 +319,14 @@ sites:
           "209": ./256
           "416": bbb.b/256
       "417":
-        created: Sat Jan  1 00:02:32 2000
+        created: Sat Jan  1 00:02:31 2000
         features:
         - exclusive-lock
         head: bbb.b/256
         metadata:
           conf_rbd_default_map_options: notrim,noshare
-          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare"}'
-        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000232.000
+          rook-clusterset.io/map-options: '{"before":"","after":"notrim,noshare","locked":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"}'
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000231.000
         parent: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         parentID: "208"
         size: 1048576
@@ -505,12 +505,12 @@ sites:
           was mapped before it got the settings that mirroring needs, so Ceph can
           still damage its copy without an error. Restart the application in this
           cluster once: stop pod app, and start it again when no VolumeAttachment
-          refers to pvc-44d772be-f95e-50a7-145b-e0a878811b53","group":{"annotation":"false"}}'
+          refers to pvc-44d772be-f95e-50a7-145b-e0a878811b53","group":{"annotation":"false"},"replay":{"imageID":"1","stopped":true}}'
       rook-clusterset.records:
-        agent: '{"time":"2000-01-01T00:02:32Z","mirrorState":"running","peerRead":"2000-01-01T00:02:32Z"}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"}}'
+        agent: '{"time":"2000-01-01T00:02:31Z","mirrorState":"running","peerRead":"2000-01-01T00:02:31Z"}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"annotation":"false"},"replay":{"imageID":"208","newest":416,"complete":416,"source":415,"dataTime":"2000-01-01T00:02:30Z","watchers":["7/0"]}}'
       rook-clusterset.recovery-points:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000232.000: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000232.000","time":"2000-01-01T00:00:00Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"default","kept":{"id":"417","snapshot":418,"parentSnapshot":416,"size":1048576}}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000231.000: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-000231.000","time":"2000-01-01T00:00:00Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"default","kept":{"id":"417","snapshot":418,"parentSnapshot":416,"size":1048576}}'
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
-time: "2000-01-01T00:03:02Z"
+time: "2000-01-01T00:03:01Z"

@@ -359,12 +359,12 @@ sites:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
         csi.volume.pvc-b61c7b04-d8f7-955c-b837-bfc64feee019: 3e23e816-0039-594a-3389-4f6564e1b134
       rook-clusterset.peer-records:
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":1239,"complete":true,"sets":["2000-01-01T01:02:02Z"]}}}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":1240,"complete":true,"sets":["2000-01-01T01:02:02Z"]}}}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":1239,"complete":true,"sets":["2000-01-01T01:02:02Z"]}},"replay":{"imageID":"415","newest":1239,"complete":1239,"source":1238,"dataTime":"2000-01-01T01:02:02Z","watchers":["7/0"]}}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:02:02Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":1240,"complete":true,"sets":["2000-01-01T01:02:02Z"]}},"replay":{"imageID":"416","newest":1240,"complete":1240,"source":1237,"dataTime":"2000-01-01T01:02:02Z","watchers":["7/0"]}}'
       rook-clusterset.records:
         agent: '{"time":"2000-01-01T01:05:04.643956264Z","mirrorState":"running","peerRead":"2000-01-01T01:05:04.643956264Z"}'
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z","replay":{"imageID":"207","stopped":true}}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z","replay":{"imageID":"1","stopped":true}}'
       rook-clusterset.sets:
         last/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"set":"2000-01-01T01:05:03Z","snapshot":2058,"id":"2000-01-01T01:05:03Z","member":true,"minutes":5,"size":2}'
         last/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"set":"2000-01-01T01:05:03Z","snapshot":2057,"id":"2000-01-01T01:05:03Z","member":true,"minutes":5,"size":2}'
@@ -735,12 +735,12 @@ sites:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
         csi.volume.pvc-b61c7b04-d8f7-955c-b837-bfc64feee019: 3e23e816-0039-594a-3389-4f6564e1b134
       rook-clusterset.peer-records:
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z"}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","pv":{"metadata":{"name":"pvc-b61c7b04-d8f7-955c-b837-bfc64feee019","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"b\",\"labels\":{\"app\":\"b\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-3e23e816-0039-594a-3389-4f6564e1b134","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"b","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z","replay":{"imageID":"207","stopped":true}}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","pv":{"metadata":{"name":"pvc-44d772be-f95e-50a7-145b-e0a878811b53","annotations":{"rook-clusterset.io/pvc":"{\"namespace\":\"shop\",\"name\":\"a\",\"labels\":{\"app\":\"a\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"1Gi\"}},\"storageClassName\":\"block\",\"volumeMode\":\"Filesystem\"},\"capacity\":\"1Gi\"}","rook-clusterset.io/reclaim-policy":"Delete","rook-clusterset.io/snapshot-interval":"5m"}},"spec":{"capacity":{"storage":"1Gi"},"csi":{"driver":"east.rbd.csi.ceph.com","volumeHandle":"0001-0009-rook-east-0000000000000001-ca978112-ca1b-bdca-fac2-31b39a23dc4d","fsType":"xfs","volumeAttributes":{"clusterID":"rook-east","imageFeatures":"layering,exclusive-lock,object-map,fast-diff,deep-flatten","imageFormat":"2","imageName":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","journalPool":"pool","pool":"pool","storage.kubernetes.io/csiProvisionerIdentity":"1798548497232-1885-east.rbd.csi.ceph.com"},"controllerPublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeStageSecretRef":{"name":"node-of-east","namespace":"rook-east"},"nodePublishSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"controllerExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"},"nodeExpandSecretRef":{"name":"provisioner-of-east","namespace":"rook-east"}},"accessModes":["ReadWriteOnce"],"claimRef":{"kind":"PersistentVolumeClaim","namespace":"shop","name":"a","apiVersion":"v1"},"persistentVolumeReclaimPolicy":"Retain","storageClassName":"block","volumeMode":"Filesystem"},"status":{}},"primarySince":"2000-01-01T00:00:01Z","replay":{"imageID":"1","stopped":true}}'
       rook-clusterset.records:
         agent: '{"time":"2000-01-01T01:05:04.643956264Z","mirrorState":"running","peerRead":"2000-01-01T01:05:04.643956264Z"}'
-        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:05:03Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":2059,"complete":true,"sets":["2000-01-01T01:02:02Z","2000-01-01T01:05:03Z"]}}}'
-        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:05:03Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":2060,"complete":true,"sets":["2000-01-01T01:02:02Z","2000-01-01T01:05:03Z"]}}}'
+        volume/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"globalID":"207","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:05:03Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"415","snapshot":2059,"complete":true,"sets":["2000-01-01T01:02:02Z","2000-01-01T01:05:03Z"]}},"replay":{"imageID":"415","newest":2059,"complete":2059,"source":2058,"dataTime":"2000-01-01T01:05:03Z","watchers":["7/0"]}}'
+        volume/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"globalID":"1","hasStandby":true,"notChecked":["secrets"],"group":{"newestSet":"2000-01-01T01:05:03Z","since":"2000-01-01T00:00:01Z","seen":{"imageID":"416","snapshot":2060,"complete":true,"sets":["2000-01-01T01:02:02Z","2000-01-01T01:05:03Z"]}},"replay":{"imageID":"416","newest":2060,"complete":2060,"source":2057,"dataTime":"2000-01-01T01:05:03Z","watchers":["7/0"]}}'
       rook-clusterset.recovery-points:
         csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-point-20000101-010504.643: '{"image":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-point-20000101-010504.643","time":"2000-01-01T01:02:02Z","set":"2000-01-01T01:02:02Z","volume":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","namespace":"shop","used":1048576,"requestedBy":"annotation","setSize":2,"kept":{"id":"2469","snapshot":2470,"parentSnapshot":2059,"size":1048576}}'
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010504.643: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010504.643","time":"2000-01-01T01:02:02Z","set":"2000-01-01T01:02:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","used":1048576,"requestedBy":"annotation","setSize":2,"kept":{"id":"2471","snapshot":2472,"parentSnapshot":2060,"size":1048576}}'
@@ -755,7 +755,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          UQVEF3VRSH3IQYKI5PTTZGQTLN: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
+          E2SFZF6S47CBLP2LACOM4LQAKG: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -765,7 +765,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          UQVEF3VRSH3IQYKI5PTTZGQTLN: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
+          E2SFZF6S47CBLP2LACOM4LQAKG: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -899,7 +899,7 @@ sites:
           "2476": '{"set":"2000-01-01T01:05:03Z","time":"2000-01-01T01:05:03Z","namespace":"shop","members":"92lF6P,TEI4e1","globalID":"1","mirrorUUID":"east","until":"2000-01-01T01:11:01.5Z","previous":1237,"previousSet":"2000-01-01T01:02:02Z","previousTime":"2000-01-01T01:02:02Z","userSnapshots":0}'
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["207","415"],"dataTime":"2000-01-01T01:05:34Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["207","415"],"dataTime":"2000-01-01T01:05:34Z","coverage":{"snapshot":2473,"began":"2000-01-01T01:05:35.557235201Z"}}'
 time: "2000-01-01T01:05:35.557235201Z"
 ---
 after: 'write 6, east: set_omap'
@@ -907,21 +907,21 @@ sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["207","415"],"dataTime":"2000-01-01T01:05:34Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["207","415"],"dataTime":"2000-01-01T01:05:34Z","coverage":{"snapshot":2473,"began":"2000-01-01T01:05:35.557235201Z"}}'
 ---
 after: 'write 7, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["1","416"],"dataTime":"2000-01-01T01:05:34Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["1","416"],"dataTime":"2000-01-01T01:05:34Z","coverage":{"snapshot":2474,"began":"2000-01-01T01:05:35.557235201Z"}}'
 ---
 after: 'write 8, east: set_omap'
 sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["1","416"],"dataTime":"2000-01-01T01:05:34Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:35Z","images":["1","416"],"dataTime":"2000-01-01T01:05:34Z","coverage":{"snapshot":2474,"began":"2000-01-01T01:05:35.557235201Z"}}'
 ---
 after: 'write 9, west: hide'
 sites:
@@ -944,7 +944,7 @@ sites:
           annotations:
             rook-clusterset.io/planned-demotion: "2000-01-01T01:05:35Z"
 ---
-after: 'write 12, east: mirror demote'
+after: 'write 13, east: mirror demote'
 counter: 2477
 sites:
   east:
@@ -987,15 +987,13 @@ sites:
         primary: null
         snapshotData:
           "2477": abbbb/256
----
-after: 'write 13, east: patch PersistentVolume'
-sites:
-  east:
     kubernetes:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
             rook-clusterset.io/planned-demotion: "2000-01-01T01:05:35Z"
+---
+after: 'write 12, east: patch PersistentVolume'
 ---
 after: 'write 14, east: mirror demote'
 counter: 2478
@@ -1096,7 +1094,7 @@ sites:
           "2480": deeee/256
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["207","415"],"dataTime":"2000-01-01T01:05:35Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["207","415"],"dataTime":"2000-01-01T01:05:35Z","coverage":{"snapshot":2477,"began":"2000-01-01T01:05:37.018529658Z"}}'
 time: "2000-01-01T01:05:37.018529658Z"
 ---
 after: 'write 16, east: set_omap'
@@ -1104,21 +1102,21 @@ sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["207","415"],"dataTime":"2000-01-01T01:05:35Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["207","415"],"dataTime":"2000-01-01T01:05:35Z","coverage":{"snapshot":2477,"began":"2000-01-01T01:05:37.018529658Z"}}'
 ---
 after: 'write 17, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["1","416"],"dataTime":"2000-01-01T01:05:35Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["1","416"],"dataTime":"2000-01-01T01:05:35Z","coverage":{"snapshot":2478,"began":"2000-01-01T01:05:37.018529658Z"}}'
 ---
 after: 'write 18, east: set_omap'
 sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["1","416"],"dataTime":"2000-01-01T01:05:35Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:37Z","images":["1","416"],"dataTime":"2000-01-01T01:05:35Z","coverage":{"snapshot":2478,"began":"2000-01-01T01:05:37.018529658Z"}}'
 ---
 after: 'write 19, west: set_omap'
 sites:
@@ -1231,15 +1229,24 @@ sites:
         userSnapshots:
           "2486": kept
 ---
-after: 'write 25, west: set_omap'
+after: 'write 26, west: set_omap'
+counter: 2487
 sites:
   west:
+    images:
+      "2487":
+        created: Sat Jan  1 01:05:37 2000
+        head: dffff/256
+        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
+        parentID: "2471"
+        saved: '{"imageID":"416","snapshot":2472,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010504.643","data":{"time":"2000-01-01T01:02:02Z"},"parentSnapshot":2060,"asOf":"2000-01-01T01:02:02Z","discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010537.018","discardedData":{"time":"2000-01-01T01:05:34Z"}}}'
+        size: 0
     omaps:
       rook-clusterset.recovery-points:
         csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-point-20000101-010537.018: '{"image":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-point-20000101-010537.018","time":"2000-01-01T01:05:34Z","discardedFor":"2000-01-01T01:02:02Z","volume":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134","namespace":"shop","requestedBy":"command","kept":{"id":"2484","snapshot":2486,"parentSnapshot":2485,"size":1048576}}'
 ---
-after: 'write 26, west: restore'
-counter: 2690
+after: 'write 27, west: restore'
+counter: 2691
 legend:
   g:
     label: good
@@ -1250,34 +1257,16 @@ sites:
       "415":
         head: dgggg/256
 ---
-after: 'write 27, west: set_omap'
-sites:
-  west:
-    omaps:
-      rook-clusterset.recovery-points:
-        restore/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"imageID":"415","point":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-point-20000101-010504.643","data":{"time":"2000-01-01T01:02:02Z"},"asOf":"2000-01-01T01:02:02Z","returns":true,"written":true,"changed":"2000-01-01T01:05:37Z"}'
+after: 'write 25, west: save'
 ---
-after: 'write 28, west: save'
-counter: 2691
-sites:
-  west:
-    images:
-      "2691":
-        created: Sat Jan  1 01:05:37 2000
-        head: dffff/256
-        name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-rook-clusterset-saved
-        parentID: "2471"
-        saved: '{"imageID":"416","snapshot":2472,"complete":0,"size":1048576,"point":{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010504.643","data":{"time":"2000-01-01T01:02:02Z"},"parentSnapshot":2060,"asOf":"2000-01-01T01:02:02Z","discardedImage":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010537.018","discardedData":{"time":"2000-01-01T01:05:34Z"}}}'
-        size: 0
----
-after: 'write 29, west: set_omap'
+after: 'write 28, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.recovery-points:
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010537.018: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010537.018","time":"2000-01-01T01:05:34Z","discardedFor":"2000-01-01T01:02:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command"}'
 ---
-after: 'write 30, west: keep'
+after: 'write 29, west: keep'
 counter: 2694
 sites:
   west:
@@ -1302,14 +1291,14 @@ sites:
         userSnapshots:
           "2694": kept
 ---
-after: 'write 31, west: set_omap'
+after: 'write 30, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.recovery-points:
         csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010537.018: '{"image":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010537.018","time":"2000-01-01T01:05:34Z","discardedFor":"2000-01-01T01:02:02Z","volume":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","namespace":"shop","requestedBy":"command","kept":{"id":"2692","snapshot":2694,"parentSnapshot":2693,"size":1048576}}'
 ---
-after: 'write 32, west: restore'
+after: 'write 31, west: restore'
 counter: 2898
 sites:
   west:
@@ -1322,7 +1311,10 @@ sites:
   west:
     omaps:
       rook-clusterset.recovery-points:
+        restore/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"imageID":"415","point":"csi-vol-3e23e816-0039-594a-3389-4f6564e1b134-point-20000101-010504.643","data":{"time":"2000-01-01T01:02:02Z"},"asOf":"2000-01-01T01:02:02Z","returns":true,"written":true,"changed":"2000-01-01T01:05:37Z"}'
         restore/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"imageID":"416","point":"csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d-point-20000101-010504.643","data":{"time":"2000-01-01T01:02:02Z"},"asOf":"2000-01-01T01:02:02Z","returns":true,"written":true,"changed":"2000-01-01T01:05:37Z"}'
+---
+after: 'write 32, west: set_omap'
 ---
 after: 'write 34, west: remove_image'
 sites:
@@ -1334,7 +1326,7 @@ after: 'write 35, west: remove_image'
 sites:
   west:
     images:
-      "2691": null
+      "2487": null
 ---
 after: 'write 36, west: mirror snapshot'
 counter: 2899
@@ -1453,7 +1445,7 @@ sites:
           "2903": abbbb/256
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["415","207"],"dataTime":"2000-01-01T01:05:37Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["415","207"],"dataTime":"2000-01-01T01:05:37Z","coverage":{"snapshot":2899,"began":"2000-01-01T01:05:39.099161804Z"}}'
   west:
     images:
       "415":
@@ -1467,21 +1459,21 @@ sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["415","207"],"dataTime":"2000-01-01T01:05:37Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["415","207"],"dataTime":"2000-01-01T01:05:37Z","coverage":{"snapshot":2899,"began":"2000-01-01T01:05:39.099161804Z"}}'
 ---
 after: 'write 40, east: set_omap'
 sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["416","1"],"dataTime":"2000-01-01T01:05:37Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["416","1"],"dataTime":"2000-01-01T01:05:37Z","coverage":{"snapshot":2900,"began":"2000-01-01T01:05:39.099161804Z"}}'
 ---
 after: 'write 41, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["416","1"],"dataTime":"2000-01-01T01:05:37Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:39Z","images":["416","1"],"dataTime":"2000-01-01T01:05:37Z","coverage":{"snapshot":2900,"began":"2000-01-01T01:05:39.099161804Z"}}'
 ---
 after: 'write 42, west: patch PersistentVolume'
 sites:
@@ -1492,7 +1484,7 @@ sites:
           annotations:
             rook-clusterset.io/planned-demotion: "2000-01-01T01:05:39Z"
 ---
-after: 'write 43, west: mirror demote'
+after: 'write 44, west: mirror demote'
 counter: 3313
 sites:
   west:
@@ -1531,15 +1523,13 @@ sites:
         primary: null
         snapshotData:
           "3313": dgggg/256
----
-after: 'write 44, west: patch PersistentVolume'
-sites:
-  west:
     kubernetes:
       PersistentVolume pvc-44d772be-f95e-50a7-145b-e0a878811b53:
         metadata:
           annotations:
             rook-clusterset.io/planned-demotion: "2000-01-01T01:05:39Z"
+---
+after: 'write 43, west: patch PersistentVolume'
 ---
 after: 'write 45, west: mirror demote'
 counter: 3314
@@ -1627,10 +1617,10 @@ sites:
     kubernetes:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         data:
-          UQVEF3VRSH3IQYKI5PTTZGQTLN: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":1,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
+          E2SFZF6S47CBLP2LACOM4LQAKG: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":1,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["415","207"],"dataTime":"2000-01-01T01:05:39Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["415","207"],"dataTime":"2000-01-01T01:05:39Z","coverage":{"snapshot":3313,"began":"2000-01-01T01:05:40.560456261Z"}}'
   west:
     images:
       "415":
@@ -1644,7 +1634,7 @@ sites:
     kubernetes:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         data:
-          UQVEF3VRSH3IQYKI5PTTZGQTLN: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":1,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
+          E2SFZF6S47CBLP2LACOM4LQAKG: '{"holder":"a test","since":"2000-01-01T01:05:34Z","renewals":1,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d","pool/csi-vol-3e23e816-0039-594a-3389-4f6564e1b134"],"isRestore":true}'
 time: "2000-01-01T01:05:40.560456261Z"
 ---
 after: 'write 47, west: set_omap'
@@ -1652,21 +1642,21 @@ sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["415","207"],"dataTime":"2000-01-01T01:05:39Z"}'
+        csi-vol-3e23e816-0039-594a-3389-4f6564e1b134: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["415","207"],"dataTime":"2000-01-01T01:05:39Z","coverage":{"snapshot":3313,"began":"2000-01-01T01:05:40.560456261Z"}}'
 ---
 after: 'write 48, east: set_omap'
 sites:
   east:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["416","1"],"dataTime":"2000-01-01T01:05:39Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["416","1"],"dataTime":"2000-01-01T01:05:39Z","coverage":{"snapshot":3314,"began":"2000-01-01T01:05:40.560456261Z"}}'
 ---
 after: 'write 49, west: set_omap'
 sites:
   west:
     omaps:
       rook-clusterset.verifications:
-        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["416","1"],"dataTime":"2000-01-01T01:05:39Z"}'
+        csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d: '{"result":"equal","time":"2000-01-01T01:05:40Z","images":["416","1"],"dataTime":"2000-01-01T01:05:39Z","coverage":{"snapshot":3314,"began":"2000-01-01T01:05:40.560456261Z"}}'
 ---
 after: 'write 50, west: reveal'
 sites:

@@ -16,7 +16,7 @@ legend:
     modified: 946684803
   e:
     label: second
-    modified: 946684802
+    modified: 946684803
   f:
     label: first
     modified: 946684801
@@ -358,7 +358,7 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.journal:
-        forced-failover/shop/XS3CO55OCTF6X6IMVXUZ3U6XQ4: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:03Z","ended":"2000-01-01T00:00:03.5Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
+        forced-failover/shop/NU6JAYKDKWN3Z2PUHGR7OBMJNI: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:03Z","ended":"2000-01-01T00:00:03.5Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
     schedules:
     - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
       interval: 5m
@@ -374,7 +374,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          QCU7P25TSE64SJAD2NW7RNMXDG: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          SFORBPBCKSZQBXUGARSTDB5DS5: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -389,7 +389,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          QCU7P25TSE64SJAD2NW7RNMXDG: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          SFORBPBCKSZQBXUGARSTDB5DS5: '{"holder":"a test","since":"2000-01-01T00:00:03Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks

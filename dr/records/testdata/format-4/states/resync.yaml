@@ -242,7 +242,7 @@ sites:
         metadata:
           annotations:
             pv.kubernetes.io/provisioned-by: west.rbd.csi.ceph.com
-            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:04Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
+            rook-clusterset.io/forced-failover: '{"at":"2000-01-01T00:00:03Z","imageID":"208","snapshot":621,"data":{"time":"2000-01-01T00:00:02Z"}}'
             rook-clusterset.io/pvc: '{"namespace":"shop","name":"a","labels":{"app":"a"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}},"storageClassName":"block","volumeMode":"Filesystem"},"capacity":"1Gi"}'
             rook-clusterset.io/reclaim-policy: Delete
             rook-clusterset.io/snapshot-interval: 5m
@@ -358,14 +358,14 @@ sites:
       csi.volumes.default:
         csi.volume.pvc-44d772be-f95e-50a7-145b-e0a878811b53: ca978112-ca1b-bdca-fac2-31b39a23dc4d
       rook-clusterset.journal:
-        forced-failover/shop/DM6HQ43ICNS4UXVUQ2DDCPDWQA: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:04Z","ended":"2000-01-01T00:00:04.5Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
+        forced-failover/shop/JYIUTB4ADEJHH3D7ELTPKPRAOS: '{"kind":"forced-failover","namespace":"shop","from":"east","to":"west","began":"2000-01-01T00:00:03Z","ended":"2000-01-01T00:00:04Z","outcome":"succeeded","oldestData":{"time":"2000-01-01T00:00:02Z"},"volumes":[{"claim":"a","outcome":"succeeded","data":{"time":"2000-01-01T00:00:02Z"}}],"volumeCount":1}'
     schedules:
     - image: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
       interval: 5m
       startTime: "1970-01-01T00:00:00+00:00"
     versions:
     - ceph version 20.2.4 (0a1b2c) tentacle (stable)
-time: "2000-01-01T00:00:04.5Z"
+time: "2000-01-01T00:00:04Z"
 ---
 after: 'write 1, east: patch PersistentVolume'
 sites:
@@ -374,7 +374,7 @@ sites:
       ConfigMap rook-east/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          SVUM5NUSN3A4RO27OP5CUX6RMF: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          F3WP5KAYMLCGX3GHQWLVI3WCBP: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -389,7 +389,7 @@ sites:
       ConfigMap rook-west/rook-clusterset-volume-locks:
         apiVersion: v1
         data:
-          SVUM5NUSN3A4RO27OP5CUX6RMF: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
+          F3WP5KAYMLCGX3GHQWLVI3WCBP: '{"holder":"a test","since":"2000-01-01T00:00:04Z","renewals":0,"images":["pool/csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d"]}'
         kind: ConfigMap
         metadata:
           name: rook-clusterset-volume-locks
@@ -491,16 +491,16 @@ sites:
           sourceID: 1240
           sourceSite: west
           state: non-primary
-          taken: Sat Jan  1 00:00:07 2000
+          taken: Sat Jan  1 00:00:06 2000
         name: csi-vol-ca978112-ca1b-bdca-fac2-31b39a23dc4d
         replay:
-          began: 946684807
+          began: 946684806
           copied: 256
           dataTime: 946684804
           description: replaying, {"local_snapshot_timestamp":0,"replay_state":"syncing"}
-          lastUpdate: "2000-01-01 00:00:06"
+          lastUpdate: "2000-01-01 00:00:05"
           open: true
-          reported: "2000-01-01T00:00:06Z"
+          reported: "2000-01-01T00:00:05.5Z"
           state: up+replaying
         size: 1048576
         snapshotData:
@@ -512,11 +512,11 @@ sites:
           annotations:
             rook-clusterset.io/discarded-image: null
     trash:
-    - expires: "2000-01-08T00:00:05Z"
+    - expires: "2000-01-08T00:00:04.5Z"
       imageID: "1"
-      moved: "2000-01-01T00:00:05Z"
+      moved: "2000-01-01T00:00:04.5Z"
   west:
     images:
       "208":
         received: 1240
-time: "2000-01-01T00:00:07.832770386Z"
+time: "2000-01-01T00:00:07.332770386Z"
