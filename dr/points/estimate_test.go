@@ -203,7 +203,7 @@ func TestAWeekNeverFillsThePoolAndUsablePointsCanBeRestored(t *testing.T) {
 	for _, percent := range []int64{30, 60, 80} {
 		t.Run(fmt.Sprint(percent, "% full"), func(t *testing.T) {
 			drtest.WithModel(t, func(t *testing.T, w *drtest.World) {
-				const objects, interval = 200, 12 * time.Hour
+				const objects, interval, transfer = 200, 12 * time.Hour, 5 * time.Minute
 				east, west := w.Model.East, w.Model.West
 				quota := 2 * objects * drtest.ObjectSize * 100 / percent
 				w.Model.Edit(func() { east.Quota, west.Quota = quota, quota })
@@ -212,7 +212,10 @@ func TestAWeekNeverFillsThePoolAndUsablePointsCanBeRestored(t *testing.T) {
 				for n := range int(7 * 24 * time.Hour / interval) {
 					h.Overwrite(8*n, 8*n+8, fmt.Sprint("write ", n))
 					h.SnapshotAll()
-					time.Sleep(interval)
+					// A transfer that no agent has watched would be suspect.
+					time.Sleep(transfer)
+					h.Round()
+					time.Sleep(interval - transfer)
 					h.Round()
 				}
 				w.Model.Edit(func() { w.Model.Tick = drtest.ModelTick })

@@ -143,7 +143,7 @@ func checkPoints(w *drtest.World, want drtest.Expected) {
 
 	w.Disaster()
 	for _, name := range []string{"oldest", "newest"} {
-		w.Command().Accepting(volume.DamagedDoubt).Must(drtest.ForceWestAsOf(want.Times[name]))
+		w.Command().Accepting(volume.DamagedDoubt, volume.UnverifiedDoubt).Must(drtest.ForceWestAsOf(want.Times[name]))
 		requireUsable(w, w.West, drtest.Instant{"a": want.Data[name]})
 	}
 }
