@@ -55,10 +55,15 @@ func (e *Env) usedProviders(ctx context.Context, byDefault string) (sets.Set[str
 		if err != nil {
 			return nil, err
 		}
-		// The namespace of Rook's operator is enabled too, and needs no provider.
-		hasDaemons := cluster != nil && cluster.Unsupported().Code == ""
+		// The namespace of Rook's operator is enabled too, and needs no provider. A CephCluster that isn't supported
+		// yet does need one, because the admin runs the checks to prepare it.
+		hasDaemons := cluster != nil && !cluster.External && !cluster.IsOnHostNetwork()
 		// If only another provider is set up, the namespace lacks the setting for that one, and not the default one.
 		isUndecided := provider.Properties().LacksExportKind && len(e.Settings.RangeCIDRs) > 0
+		if hasDaemons && cluster.NativeMultiCluster {
+			// Only the default provider can take over Rook's ServiceExports.
+			used.Insert(byDefault)
+		}
 		name := provider.Properties().Name
 		needsProvider := hasDaemons || name != byDefault
 		if needsProvider && !isUndecided {
