@@ -67,21 +67,25 @@ func (p *planner) formerIP(wanted inventory.Export) netip.Addr {
 	return at
 }
 
-// recordRefusal records why the lookup didn't return a usable address, or clears the reason if refusal is nil. Once a
-// global IP is known, only a wrong answer is recorded, and a missing answer is ignored.
+// recordRefusal records why the lookup didn't return a usable address, or clears the reason if refusal is nil.
 func (p *planner) recordRefusal(wanted *inventory.Export, refusal *reason.Reason) {
+	if refusal == nil || refusal.Code.Is(reason.Wrong) {
+		wanted.SetRefusal(refusal)
+		return
+	}
+	isKnown := wanted.GlobalIP.IsValid()
+	hasNoReply := refusal.Code == reason.DNSFailed || refusal.Code == reason.SourceUnreadable
 	switch {
-	case refusal == nil, wanted.GlobalIP.IsValid() && !refusal.Code.Is(reason.Wrong):
+	case isKnown && hasNoReply && wanted.Refused.Is(reason.Wrong):
+		// A source that doesn't reply mustn't make a refused address usable again.
+	case isKnown && (p.in.deployment == nil || !refusal.Code.Is(reason.Unconfirmed)):
+		// Admission looks the address up itself before the daemon is created.
 		wanted.SetRefusal(nil)
-	case refusal.Code.Is(reason.Wrong), !p.in.resolution.isRecent && wanted.Refused != refusal.Code:
+	case !p.in.resolution.isRecent && wanted.Refused != refusal.Code:
 		// For a missing answer, only a new reason code is recorded. Its text can differ on every attempt, which isn't
 		// worth a write.
 		wanted.SetRefusal(refusal)
+	case isKnown && !wanted.Refused.Is(reason.Unconfirmed):
+		wanted.SetRefusal(nil)
 	}
-}
-
-// isUnverified returns whether a lookup that failed with this code leaves open that another daemon now has the known
-// address. Such a lookup is retried on a timer, because Globalnet's internal Service isn't watched.
-func isUnverified(code reason.Code) bool {
-	return code.Is(reason.Wrong) || code == reason.SourceUnreadable || code == reason.GlobalIPNotAllocated
 }

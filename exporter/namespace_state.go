@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
@@ -16,6 +18,8 @@ type namespaceState struct {
 	mu sync.Mutex
 	// failing maps the name of a daemon to the time when the lookup of its address began to fail.
 	failing map[string]time.Time
+	// polled has the names of the daemons whose addresses are looked up on a timer.
+	polled sets.Set[string]
 	// These fields time Rook's reconciles. wasReady is true if the CephCluster was Ready when last seen,
 	// reconcilingSince is when the current reconcile began, and reconcileTook is how long the last one took.
 	wasReady         bool
@@ -30,7 +34,8 @@ type namespaceState struct {
 }
 
 func (r *Reconciler) stateOf(namespace string) *namespaceState {
-	found, _ := r.states.LoadOrStore(namespace, &namespaceState{failing: map[string]time.Time{}})
+	found, _ := r.states.LoadOrStore(namespace,
+		&namespaceState{failing: map[string]time.Time{}, polled: sets.New[string]()})
 	return found.(*namespaceState) //nolint:forcetypeassert // Only this function stores.
 }
 
@@ -48,6 +53,16 @@ func (m *namespaceState) ForgetFailure(name string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.failing, name)
+}
+
+// SetPolled notes whether a daemon's address is looked up on a timer, and returns for how many daemons that is so.
+func (m *namespaceState) SetPolled(name string, isPolled bool) int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if isPolled {
+		return m.polled.Insert(name).Len()
+	}
+	return m.polled.Delete(name).Len()
 }
 
 // sharedInput is what the plans of all daemons in a namespace depend on.

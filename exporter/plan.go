@@ -80,8 +80,8 @@ type resolution struct {
 	refusal *reason.Reason
 	// holder is NAMESPACE/NAME of another daemon that already advertises the address, or empty if there is none.
 	holder string
-	// isRecent is true if the lookup has been failing for less than missingAddressDelay. A missing address isn't
-	// reported that early, because one cache may simply lag behind another.
+	// isRecent is true if the lookup hasn't been failing long enough to report a missing address (see
+	// missingAddressDelay and unconfirmedDelay).
 	isRecent bool
 	// requeueAfter is when to repeat the lookup even if no object changes. Zero means never.
 	requeueAfter time.Duration

@@ -167,11 +167,11 @@ func TestPlanForAMon(t *testing.T) {
 				events: []reason.Code{reason.SourcesDisagree},
 			},
 		},
-		"a missing address is not reported for a running mon": {
+		"a missing address is not reported at once for a running mon": {
 			facts: func(f *clusterFacts) {
 				f.deployments[monA] = deployment(monA, "242.0.0.1")
 				f.exports[monA] = known(monA, pinnedAt("242.0.0.1"))
-				f.answers = map[string]resolution{monA: {refusal: reason.Errorf(reason.NoAnswer, "nothing")}}
+				f.answers = map[string]resolution{monA: {refusal: reason.Errorf(reason.NoAnswer, ""), isRecent: true}}
 			},
 		},
 		"a stopped mon keeps its address": {
@@ -315,7 +315,10 @@ func TestPlanForAnOSD(t *testing.T) {
 				f.exports[osd0] = known(osd0, resolvedTo("242.0.1.0"))
 				f.answers = map[string]resolution{osd0: {refusal: reason.Errorf(reason.NoAnswer, "nothing")}}
 			},
-			want: outcome{},
+			want: outcome{
+				record: map[string]string{"global-ip": "242.0.1.0", "refused": "no_answer: nothing"},
+				events: []reason.Code{reason.NoAnswer},
+			},
 		},
 		"an address outside of the range is reported, and the stored global IP stays": {
 			facts: func(f *clusterFacts) {

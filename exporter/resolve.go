@@ -3,6 +3,7 @@ package exporter
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +16,27 @@ import (
 // missingAddressDelay is how long an address may be missing before that is reported. One cache can lag behind another,
 // so an export can appear Valid before its address is visible.
 const missingAddressDelay = 3 * time.Second
+
+// unconfirmedDelay is how long the lookup of a known address may fail before that is reported. It outlasts a lost DNS
+// packet and a restart of the MCS implementation.
+const unconfirmedDelay = time.Minute
+
+// A known address whose source can't be watched is looked up every minPollInterval, unless the namespace has so many of
+// them that the lookups would be less than pollSpacing apart. Even if each of them times out, they then leave some of
+// the maxReconciles workers for new daemons.
+const (
+	minPollInterval = 30 * time.Second
+	pollSpacing     = 250 * time.Millisecond
+)
+
+// pollInterval returns when to look a daemon's address up again, given how many addresses of the namespace are polled.
+// The few mons don't wait for the OSDs, so that a fault that affects all names is noticed soon.
+func pollInterval(kind rook.Type, polled int) time.Duration {
+	if kind == rook.Mon {
+		return minPollInterval
+	}
+	return max(minPollInterval, time.Duration(polled)*pollSpacing)
+}
 
 // The bounds of the delay before a failed lookup is retried. Within them, the delay equals the time for which the
 // lookup has been failing.
@@ -29,17 +51,10 @@ func (c clusterReconciler) resolve(ctx context.Context, in input) (*resolution, 
 	name := in.daemon.Name()
 	if !in.export.Managed || in.export.Valid != metav1.ConditionTrue {
 		c.state.ForgetFailure(name)
+		c.state.SetPolled(name, false)
 		return nil, nil
 	}
-	lookup := resolver.Request{
-		Namespace: in.daemon.Namespace, Name: name, Known: in.export.GlobalIP, New: in.deployment == nil,
-	}
-	// Apply the same checks to a new mon as admission does, so that the status agrees with what admission decides.
-	lookup.Permanent = lookup.New && in.daemon.Type == rook.Mon && !in.export.Advertised.IsValid()
-	if in.service != nil {
-		lookup.ClusterIPs = rook.ClusterIPs(in.service)
-	}
-	answer, err := resolver.Resolve(ctx, c.provider, lookup)
+	answer, err := resolver.Resolve(ctx, c.provider, in.lookupRequest())
 	refusal := reason.OfSource(err)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("ask for the global IP of %s/%s: %w", in.daemon.Namespace, name, err)
@@ -52,20 +67,49 @@ func (c clusterReconciler) resolve(ctx context.Context, in input) (*resolution, 
 		refusal = inUse(answer, holder)
 	}
 	c.metrics.resolved(answer.Source, refusal)
-	if refusal == nil {
+	r := &resolution{answer: answer, refusal: refusal, holder: holder}
+	c.schedule(in, r)
+	return r, nil
+}
+
+// lookupRequest returns the request for the daemon's global IP.
+func (in input) lookupRequest() resolver.Request {
+	lookup := resolver.Request{
+		Namespace: in.daemon.Namespace, Name: in.daemon.Name(), Known: in.export.GlobalIP, New: in.deployment == nil,
+	}
+	// Apply the same checks to a new mon as admission does, so that the status agrees with what admission decides.
+	lookup.Permanent = lookup.New && in.daemon.Type == rook.Mon && !in.export.Advertised.IsValid()
+	if !lookup.New && in.daemon.Type == rook.Mon {
+		// A known address skips the checks that cost requests to the API server. The few mons can afford them, and so
+		// show what would refuse a new daemon, such as a Service network that has grown into the range of global IPs.
+		lookup.Known = netip.Addr{}
+	}
+	if in.service != nil {
+		lookup.ClusterIPs = rook.ClusterIPs(in.service)
+	}
+	return lookup
+}
+
+// schedule sets when a lookup is repeated, and whether its failure is too recent to be reported.
+func (c clusterReconciler) schedule(in input, r *resolution) {
+	name := in.daemon.Name()
+	isKnown := in.export.GlobalIP.IsValid()
+	if r.refusal == nil {
 		c.state.ForgetFailure(name)
-		return &resolution{answer: answer}, nil
+	} else {
+		failing := in.now.Sub(c.state.Failed(name, in.now))
+		r.requeueAfter = min(max(failing, minRetryDelay), maxRetryDelay)
+		r.isRecent = failing < missingAddressDelay
+		if isKnown {
+			r.isRecent = failing < unconfirmedDelay
+		}
 	}
-	failing := in.now.Sub(c.state.Failed(name, in.now))
-	requeueAfter := min(max(failing, minRetryDelay), maxRetryDelay)
-	if in.export.GlobalIP.IsValid() && !isUnverified(refusal.Code) {
-		// We already know the address, and any change to its sources triggers a reconcile, so there is no need to poll.
-		requeueAfter = 0
+	// A daemon that waits for its first address keeps the quicker retries.
+	isWaiting := r.refusal != nil && !isKnown
+	isPolled := r.answer.NeedsPolling() && !isWaiting
+	if polled := c.state.SetPolled(name, isPolled); isPolled {
+		r.requeueAfter = pollInterval(in.daemon.Type, polled)
 	}
-	return &resolution{
-		answer: answer, refusal: refusal, holder: holder, isRecent: failing < missingAddressDelay,
-		requeueAfter: requeueAfter,
-	}, nil
 }
 
 // holder returns NAMESPACE/NAME of another daemon that advertises the address in the answer, or "" if there is none.

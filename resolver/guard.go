@@ -73,7 +73,7 @@ func Guard(ip netip.Addr, req Request, m Membership) *reason.Reason {
 		return nil
 	case len(m.GlobalCIDRs) > 0:
 		return reason.Errorf(reason.OutsideGlobalCIDR,
-			"%s is not in %s: check --global-cidr", ip, Joined(m.GlobalCIDRs))
+			"%s is not in %s, so it may belong to another cluster", ip, Joined(m.GlobalCIDRs))
 	}
 	if r, special := Within(specialPurpose, ip); special {
 		return reason.Errorf(reason.OutsideGlobalCIDR,

@@ -77,7 +77,7 @@ func TestGuard(t *testing.T) {
 		{
 			name: "an address outside of the ranges of this cluster is rejected", ip: addr("243.0.0.1"), member: member,
 			code:        reason.OutsideGlobalCIDR,
-			particulars: []string{"243.0.0.1", "242.0.0.0/16, 242.5.0.0/24", "--global-cidr"},
+			particulars: []string{"243.0.0.1", "242.0.0.0/16, 242.5.0.0/24", "another cluster"},
 		},
 		{
 			name: "an IPv6 address is rejected if only IPv4 ranges are known", ip: addr("2001:db8::7"), member: member,

@@ -155,8 +155,14 @@ type Request struct {
 }
 
 // Answer is a global IP and the name of the source that it was read from. When it is returned together with an error,
-// IP is the zero value, and Source is only set if the error came from a single source.
+// IP is the zero value, and Source is only set if the error came from a single source, or if DNS was asked last.
 type Answer struct {
 	IP     netip.Addr
 	Source string
 }
+
+// SourceDNS names the source that queries the clusterset DNS.
+const SourceDNS = "DNS"
+
+// NeedsPolling reports whether the result of the lookup can change although no watched object does.
+func (a Answer) NeedsPolling() bool { return a.Source == SourceDNS }

@@ -77,6 +77,6 @@ const PlainName = "If the MCS implementation only answers <service>.<namespace>.
 
 // DescribeMCS returns advice to give the manager what it otherwise reads from Submariner.
 func (i Installer) DescribeMCS() string {
-	return "Without Submariner, the manager needs two flags (" + OtherMCSPage + "). " +
-		i.Set(GlobalRange, "this cluster's range of global IPs") + " " + PlainName + ". Otherwise, set --cluster-id."
+	return "Without Submariner, the manager needs some flags (" + OtherMCSPage + "). " +
+		i.Set(GlobalRange, "this cluster's range of global IPs") + " Also set --cluster-id. " + PlainName + "."
 }

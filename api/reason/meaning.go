@@ -24,6 +24,10 @@ const (
 	NoAllocation
 	// Probed means that only the leader can detect the problem, because that takes a test connection to a daemon.
 	Probed
+	// Ownership means that the address may belong to another cluster. It may just as well still lead to the daemon.
+	Ownership
+	// Unconfirmed means that a lookup returned no address. That is reported, but a known address remains usable.
+	Unconfirmed
 )
 
 // meaning is what define records about a code.

@@ -57,20 +57,22 @@ var (
 		"has a ServiceExport that doesn't show the global IP that Globalnet allocated, probably because the versions "+
 			"of Lighthouse and the ServiceExport CRD don't match")
 	AddressUnknown = define("address_unknown", State, 0, "has no global IP yet")
-	NoAnswer       = define("no_answer", State|Warning, 0,
+	NoAnswer       = define("no_answer", State|Warning|Unconfirmed, 0,
 		"hasn't been given a global IP by the MCS implementation yet")
-	GlobalIPNotAllocated = define("global_ip_not_allocated", State|Warning, 0,
+	GlobalIPNotAllocated = define("global_ip_not_allocated", State|Warning|Unconfirmed, 0,
 		"has no global IP from Submariner's Globalnet yet")
-	ClusterIDUnknown = define("cluster_id_unknown", State|Warning, 0,
+	ClusterIDUnknown = define("cluster_id_unknown", State|Warning|Unconfirmed, 0,
 		"can't be looked up, because this cluster's ID is unknown")
-	LookupUnconfigured = define("lookup_unconfigured", State|Warning, 0,
+	LookupUnconfigured = define("lookup_unconfigured", State|Warning|Unconfirmed, 0,
 		"can't be looked up, because Submariner isn't installed and no flag says which DNS name to use")
-	DNSFailed = define("dns_failed", State|Warning, 0,
+	DNSFailed = define("dns_failed", State|Warning|Unconfirmed, 0,
 		"couldn't be looked up, because the DNS server failed or didn't answer in time")
-	SourceUnreadable = define("source_unreadable", State|Warning, 0,
+	SourceUnreadable = define("source_unreadable", State|Warning|Unconfirmed, 0,
 		"has an unknown global IP, because the lookup failed")
-	SeveralExporters = define("several_exporters", State|Warning, 0,
+	SeveralExporters = define("several_exporters", State|Warning|Wrong|Ownership, 0,
 		"shares its ServiceImport with another cluster")
+	OtherExporter = define("other_exporter", State|Warning|Wrong|Ownership, 0,
+		"has a ServiceImport whose only exporter isn't known to be this cluster")
 	SourcesDisagree = define("sources_disagree", State|Warning|Wrong, 0,
 		"is reported with more than one global IP")
 	ServiceAddress = define("service_address", State|Warning|Wrong, 0,

@@ -147,6 +147,11 @@ var remedies = map[Code]remedy{
 			"name in each cluster (" + advice.OtherMCSPage + "). " +
 			offer(advice.DiagnoseSubmariner(), "If you use Submariner, check Globalnet instead"),
 	},
+	OtherExporter: {
+		Unhealthy, "If the ServiceImport names a peer, the address leads to that peer's daemon, so run Rook in a " +
+			"namespace with a different name in each cluster. Only if it names this cluster, set --cluster-id to " +
+			"that name (" + advice.OtherMCSPage + "). Running daemons keep their addresses.",
+	},
 	SourcesDisagree: {
 		Unhealthy, "Restart Submariner's Lighthouse agent, which may still be reporting an old address.",
 	},
@@ -156,8 +161,8 @@ var remedies = map[Code]remedy{
 	},
 	OutsideGlobalCIDR: {
 		Unhealthy, "Check --global-cidr and --cluster-id (" +
-			advice.Docs + "operate/troubleshooting.md#clusterset). If both are correct, fix the object that " +
-			"reported the address.",
+			advice.Docs + "operate/troubleshooting.md#clusterset). The range must not include a peer's " +
+			"addresses. If both flags are correct, fix the object or the DNS record that reported the address.",
 	},
 	UsedByAnother: {
 		Unhealthy, "Recreate the export of the daemon that doesn't advertise this address yet " +

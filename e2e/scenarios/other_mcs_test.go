@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -84,22 +85,119 @@ func flagsOfPage(t *testing.T) (flags []string) {
 	return flags
 }
 
-// TestOtherMCSImplementation follows our messages and the page with the default installation.
-func TestOtherMCSImplementation(t *testing.T) {
-	implementation := &plainMCS{}
+// newClusterWithPlainMCS returns an enabled namespace in a World of its own, whose manager has the given flags. server
+// is the flag that names the implementation's DNS server.
+func newClusterWithPlainMCS(t *testing.T, flags ...string) (c *cluster, implementation *plainMCS, server string) {
+	t.Helper()
+	implementation = &plainMCS{}
 	packets, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = packets.Close() })
 	go func() { _ = dns.ActivateAndServe(nil, packets, implementation) }()
-	server := "--dns-server=" + packets.LocalAddr().String()
+	server = "--dns-server=" + packets.LocalAddr().String()
 	s := &stage{namespaces: 1, slots: shared.slots, options: func() world.Options {
-		return world.Options{Args: []string{server}}
+		return world.Options{Args: append(flags, server)}
 	}}
 	s.endWith(t)
-	c := s.newNamespace(t, 1, true)
+	c = s.newNamespace(t, 1, true)
+	require.NoError(t, mcsstandin.InstallMCS(c.World.Plane.Config, mcsstandin.V1Beta1))
+	go implementation.export(t.Context(), c.World.Plane.Client)
+	return c, implementation, server
+}
+
+// restartManager replaces the replicas with two that have the given flags, and that run until ctx ends.
+func (c *cluster) restartManager(ctx context.Context, name string, flags ...string) {
+	c.t.Helper()
+	for _, replica := range c.World.Replicas {
+		require.NoError(c.t, replica.Stop())
+	}
+	c.World.Replicas = nil
+	for _, suffix := range []string{"-0", "-1"} {
+		require.NoError(c.t, c.World.AddReplica(ctx, name+suffix, slices.Concat(flags, managerFlags)...))
+	}
+}
+
+// setExporters makes the ServiceImport of a Service list the clusters, and returns it.
+func (c *cluster) setExporters(service string, clusters ...string) client.Object {
+	c.t.Helper()
+	imported := &unstructured.Unstructured{}
+	require.NoError(c.t, yaml.Unmarshal(fmt.Appendf(nil, `{apiVersion: multicluster.x-k8s.io/v1beta1,
+		kind: ServiceImport, metadata: {name: %s, namespace: %s}, spec: {type: ClusterSetIP, ports: []}}`,
+		service, c.Namespace), &imported.Object))
+	api := c.World.Plane.Client
+	require.NoError(c.t, client.IgnoreAlreadyExists(api.Create(c.t.Context(), imported)))
+	require.NoError(c.t, api.Status().Patch(c.t.Context(), imported, client.RawPatch(types.MergePatchType,
+		fmt.Appendf(nil, `{"status": {"clusters": [{"cluster": "%s"}]}}`,
+			strings.Join(clusters, `"}, {"cluster": "`)))))
+	return imported
+}
+
+// TestAddressOfAnotherCluster begins without a cluster ID, and with a range that contains the peer's addresses.
+func TestAddressOfAnotherCluster(t *testing.T) {
+	flags := []string{"--dns-without-cluster-id", "--global-cidr=242.0.0.0/8"}
+	c, implementation, server := newClusterWithPlainMCS(t, flags...)
+	scenario := t.Context()
+	const monA, monB, osd0 = "rook-ceph-mon-a", "rook-ceph-mon-b", "rook-ceph-osd-0"
+
+	c.step("the first mon doesn't take the address that the peer exports", func(t *testing.T) {
+		implementation.addresses.Store(plainName(c.Namespace, monA), "242.1.0.1")
+		imported := c.setExporters(monA, "west")
+		c.createRookDeployment()
+		c.createCephCluster()
+		require.NoError(t, c.StartOperator(scenario, rookstandin.Options{}))
+		c.waitUntil("Rook's first mon is refused", func() bool {
+			require.Empty(t, c.Recorder.Of("Deployment", monA))
+			for _, entry := range c.Operator.Journal().Of(rookstandin.Refused) {
+				if strings.Contains(entry.Message, "exported by cluster west") {
+					return true
+				}
+			}
+			return false
+		})
+		implementation.addresses.Store(plainName(c.Namespace, monA), "242.0.2.1")
+		require.NoError(t, c.World.Plane.Client.Delete(t.Context(), imported))
+		c.waitUntilReady()
+	})
+	templates := func() (all []corev1.PodTemplateSpec) {
+		for _, name := range []string{monA, monB, osd0} {
+			all = append(all, c.deployment(name).Spec.Template)
+		}
+		return all
+	}
+	before := templates()
+	c.step("status and check ask for the cluster ID while the mons run", func(t *testing.T) {
+		c.setExporters(monB, "east")
+		c.waitForStates(map[string]reason.Code{"mon-b": reason.OtherExporter})
+		require.Contains(t, c.status().Out, "set --cluster-id")
+		require.NotContains(t, c.status().Out, "can be copied")
+		found := c.finding("clusterset")
+		require.Equal(t, outcome.Failure, found.Verdict)
+		require.Contains(t, found.Do.Words, "cluster-id")
+
+		c.restartManager(scenario, "named", append(flags, server, "--cluster-id=east")...)
+		c.waitUntil("every daemon is ok", func() bool { return c.status().Code == 0 })
+	})
+	c.step("a second exporter is reported", func(t *testing.T) {
+		c.setExporters(monB, "east", "west")
+		c.waitForStates(map[string]reason.Code{"mon-b": reason.SeveralExporters})
+		c.setExporters(monB, "east")
+		require.Equal(t, before, templates())
+	})
+	c.step("another DNS answer is reported although no object changes", func(*testing.T) {
+		c.label("migrate", "false")
+		c.waitUntil("every daemon is ok", func() bool { return c.status().Code == 0 })
+		implementation.addresses.Store(plainName(c.Namespace, osd0), "242.0.9.9")
+		c.waitUntil("status shows the new address", func() bool {
+			out := c.status().Out
+			return strings.Contains(out, "242.0.9.9") && strings.Contains(out, string(reason.NotAdvertised))
+		})
+	})
+}
+
+// TestOtherMCSImplementation follows our messages and the page with the default installation.
+func TestOtherMCSImplementation(t *testing.T) {
+	c, implementation, server := newClusterWithPlainMCS(t)
 	plane := c.World.Plane
-	require.NoError(t, mcsstandin.InstallMCS(plane.Config, mcsstandin.V1Beta1))
-	go implementation.export(t.Context(), plane.Client)
 
 	c.step("without flags, one message names them all", func(t *testing.T) {
 		c.createRookDeployment()
@@ -123,20 +221,8 @@ func TestOtherMCSImplementation(t *testing.T) {
 	})
 	scenario := t.Context()
 	c.step("with the flags of the page, an address that the peer shares is refused", func(t *testing.T) {
-		for _, replica := range c.World.Replicas {
-			require.NoError(t, replica.Stop())
-		}
-		c.World.Replicas = nil
-		flags := append(append(flagsOfPage(t), server), managerFlags...)
-		require.NoError(t, c.World.AddReplica(scenario, "configured-0", flags...))
-		require.NoError(t, c.World.AddReplica(scenario, "configured-1", flags...))
-		shared := &unstructured.Unstructured{}
-		require.NoError(t, yaml.Unmarshal(fmt.Appendf(nil, `{apiVersion: multicluster.x-k8s.io/v1beta1,
-			kind: ServiceImport, metadata: {name: rook-ceph-osd-2, namespace: %s},
-			spec: {type: ClusterSetIP, ports: []}}`, c.Namespace), &shared.Object))
-		require.NoError(t, plane.Client.Create(t.Context(), shared))
-		require.NoError(t, plane.Client.Status().Patch(t.Context(), shared, client.RawPatch(types.MergePatchType,
-			[]byte(`{"status": {"clusters": [{"cluster": "east"}, {"cluster": "west"}]}}`))))
+		c.restartManager(scenario, "configured", append(flagsOfPage(t), server)...)
+		shared := c.setExporters("rook-ceph-osd-2", "east", "west")
 		require.NoError(t, c.StartOperator(scenario, rookstandin.Options{}))
 		c.waitUntil("the reason is stored", func() bool {
 			return c.addresses().Details["osd-2"].Refused == reason.SeveralExporters

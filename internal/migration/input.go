@@ -74,8 +74,7 @@ func markCutOff(s inventory.Snapshot, reported v1alpha1.CephClusterAddressesStat
 			continue
 		}
 		isUnreachable := reported.Unhealthy[store.Key(d.Daemon.Name())] == reason.DaemonUnreachable
-		isExported := d.Export.Ready() && d.Export.GlobalIP == d.Address
-		isLost := !isExported && !d.HasFallbackFor(d.Address)
+		isLost := !d.Export.MayServe(d.Address) && !d.HasFallbackFor(d.Address)
 		d.IsCutOff = isUnreachable || isLost || isRejectedByCeph
 	}
 }

@@ -31,6 +31,12 @@ func TestWhichOSDsAreCutOff(t *testing.T) {
 		"its export isn't valid any more": {func(s *inventory.Snapshot, _ *status) {
 			s.Daemons[0].Export.Valid = "False"
 		}, true, true},
+		"its lookup fails": {func(s *inventory.Snapshot, _ *status) {
+			s.Daemons[0].Export.Refused = reason.DNSFailed
+		}, true, false},
+		"its exporter can't be verified": {func(s *inventory.Snapshot, _ *status) {
+			s.Daemons[0].Export.Refused = reason.OtherExporter
+		}, true, false},
 		"Ceph rejects its global IP": {func(s *inventory.Snapshot, _ *status) {
 			s.Health.Checks = []string{rook.OSDUnreachable}
 		}, true, true},

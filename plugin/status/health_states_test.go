@@ -68,7 +68,7 @@ func casesOfNewMons() (cases []stateCase) {
 			reason.UsedByAnother, reason.RangeFull, reason.LoadBalancerUnsuitable,
 			reason.ServedByFallback, reason.NotStarted, reason.AddressDrifted, reason.ExportWithdrawn,
 			reason.PodRejected, reason.ServiceUnexpected, reason.AllocationLost, reason.InternalServiceBroken,
-			reason.InternalServiceDeleted, reason.LookupUnconfigured,
+			reason.InternalServiceDeleted, reason.LookupUnconfigured, reason.OtherExporter,
 		},
 	} {
 		for _, state := range states {

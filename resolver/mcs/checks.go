@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"strings"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -21,7 +23,44 @@ func (p *Provider) checkClusterset(ctx context.Context, in resolver.CheckInput) 
 		return outcome.Fail("Correct this object, or name the range yourself. "+setGlobalRange(in.Installer),
 			"%v", err), nil
 	}
-	return clustersetOutcome(m, in.Installer), nil
+	found := clustersetOutcome(m, in.Installer)
+	if found.Verdict != outcome.OK {
+		return found, nil
+	}
+	unverifiable, err := p.unverifiableExporter(ctx, in.Namespaces)
+	if err != nil {
+		return outcome.Outcome{}, err
+	}
+	if unverifiable != nil {
+		return outcome.Fail(in.Installer.Set(advice.ClusterID, "the name that the MCS implementation has for this "+
+			"cluster")+" That doesn't restart Ceph. Never use the name of a peer ("+advice.OtherMCSPage+").",
+			"a new or replaced daemon won't get a global IP, because %s", reason.Foreign(unverifiable.Detail)), nil
+	}
+	return found, nil
+}
+
+// unverifiableExporter returns the refusal of a ServiceImport whose exporter can't be compared with this cluster,
+// because the cluster has no ID. It returns nil if the namespaces have no such ServiceImport.
+func (p *Provider) unverifiableExporter(ctx context.Context, namespaces []string) (*reason.Reason, error) {
+	m, err := p.ReadMembership(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if m.ClusterID != "" {
+		return nil, nil
+	}
+	for _, namespace := range namespaces {
+		imports, err := p.cached.List(ctx, importKind.GroupKind, client.InNamespace(namespace))
+		if err != nil {
+			return nil, err
+		}
+		for i := range imports {
+			if refusal := refuseExporters(&imports[i], ""); refusal != nil && refusal.Code == reason.OtherExporter {
+				return refusal, nil
+			}
+		}
+	}
+	return nil, nil
 }
 
 func setGlobalRange(installer advice.Installer) string {

@@ -19,7 +19,7 @@ import (
 )
 
 // SourceDNS names the source that queries the clusterset DNS.
-const SourceDNS = "DNS"
+const SourceDNS = resolver.SourceDNS
 
 const (
 	clustersetDomain = "svc.clusterset.local."
@@ -87,10 +87,16 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 	defer cancel()
 	for _, name := range names {
 		ips, err := p.options.LookupDNS(bounded, "ip4", name)
-		failure, _ := errors.AsType[*net.DNSError](err)
-		switch {
-		case errors.Is(ctx.Err(), context.Canceled):
+		if errors.Is(ctx.Err(), context.Canceled) {
 			return netip.Addr{}, reason.Errorf(reason.ClientGone, "%s", name)
+		}
+		if name == plainName(req) {
+			// The ServiceImport is read after the lookup, so that it isn't older than the answer.
+			if shared := p.refuseShared(ctx, req, m); shared != nil {
+				return netip.Addr{}, shared
+			}
+		}
+		switch failure, _ := errors.AsType[*net.DNSError](err); {
 		case failure != nil && failure.IsNotFound:
 			refusal = reason.Errorf(reason.NoAnswer, "%s: %s", name, failure.Err)
 			continue
@@ -98,17 +104,7 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 			return netip.Addr{}, reason.Errorf(reason.DNSFailed,
 				"%s: %v", cmp.Or(p.options.DNSServer, "/etc/resolv.conf"), err)
 		}
-		for i := range ips {
-			ips[i] = ips[i].Unmap()
-		}
-		slices.SortFunc(ips, netip.Addr.Compare)
-		if ips = slices.Compact(ips); len(ips) != 1 {
-			return netip.Addr{}, reason.Errorf(reason.SourcesDisagree, "%s: %s", name, resolver.Joined(ips))
-		}
-		if name == plainName(req) {
-			return ips[0], p.refuseShared(ctx, req, m)
-		}
-		return ips[0], nil
+		return onlyAddress(name, ips)
 	}
 	if refusal.Code == reason.NoAnswer && m.Submariner.Namespace == "" && !p.options.DNSWithoutClusterID {
 		refusal.Detail += ". " + advice.PlainName
@@ -116,25 +112,36 @@ func (p *Provider) clustersetDNS(ctx context.Context, req resolver.Request, m Me
 	return netip.Addr{}, refusal
 }
 
+// onlyAddress returns the address in a DNS answer, and refuses an answer that has several.
+func onlyAddress(name string, ips []netip.Addr) (netip.Addr, *reason.Reason) {
+	for i := range ips {
+		ips[i] = ips[i].Unmap()
+	}
+	slices.SortFunc(ips, netip.Addr.Compare)
+	if ips = slices.Compact(ips); len(ips) != 1 {
+		return netip.Addr{}, reason.Errorf(reason.SourcesDisagree, "%s: %s", name, resolver.Joined(ips))
+	}
+	return ips[0], nil
+}
+
 // names returns the DNS names to look up, the safest one first. They are fully qualified, so that no search domain is
 // appended.
 func (p *Provider) names(req resolver.Request, m Membership) ([]string, *reason.Reason) {
 	plain := plainName(req)
 	var names []string
-	if m.ClusterID != "" {
-		// The ID has to be a single DNS label, so it can't contain a dot, for example.
-		if faults := validation.IsDNS1123Label(strings.ToLower(m.ClusterID)); len(faults) > 0 {
-			return nil, reason.Errorf(reason.ClusterIDUnknown,
-				"%q cannot be part of a DNS name: set --cluster-id", reason.Shorten(m.ClusterID, maxIDShown))
-		}
+	// In a name, the ID has to be a single DNS label. Any other ID can still identify the exporter of the plain name.
+	if len(validation.IsDNS1123Label(strings.ToLower(m.ClusterID))) == 0 {
 		names = append(names, m.ClusterID+"."+plain)
+	} else if m.ClusterID != "" && !p.options.DNSWithoutClusterID {
+		return nil, reason.Errorf(reason.ClusterIDUnknown,
+			"%q cannot be part of a DNS name: set --cluster-id", reason.Shorten(m.ClusterID, maxIDShown))
 	}
 	if p.options.DNSWithoutClusterID {
 		names = append(names, plain)
 	}
 	if len(names) == 0 && m.Submariner.Namespace == "" {
 		return nil, reason.Errorf(reason.LookupUnconfigured,
-			"set --global-cidr. %s. Otherwise, set --cluster-id", advice.PlainName)
+			"set --global-cidr and --cluster-id. %s", advice.PlainName)
 	}
 	if len(names) == 0 {
 		return nil, reason.Errorf(reason.ClusterIDUnknown,

@@ -138,16 +138,19 @@ func (p *Provider) askDNS(
 	ctx context.Context, req resolver.Request, m Membership, missing *reason.Reason,
 ) (resolver.Answer, *reason.Reason) {
 	ip, refusal := p.clustersetDNS(ctx, req, m)
-	switch {
-	case refusal == nil:
-		return resolver.Answer{IP: ip, Source: SourceDNS}, nil
-	case missing.Code != reason.NoAnswer:
-		return resolver.Answer{}, reason.Errorf(missing.Code, "%s; %s", missing.Detail, refusal.Detail)
+	answer := resolver.Answer{IP: ip, Source: SourceDNS}
+	if refusal == nil || refusal.Code.Is(reason.Ownership) {
+		return answer, refusal
 	}
-	return resolver.Answer{Source: SourceDNS}, reason.Errorf(refusal.Code, "%s; %s", refusal.Detail, missing.Detail)
+	// The name with the cluster ID makes up for what the objects lack, so their reason only counts if DNS has replied.
+	objectsExplain := missing.Code != reason.NoAnswer && refusal.Code != reason.DNSFailed
+	if objectsExplain {
+		return answer, reason.Errorf(missing.Code, "%s; %s", missing.Detail, refusal.Detail)
+	}
+	return answer, reason.Errorf(refusal.Code, "%s; %s", refusal.Detail, missing.Detail)
 }
 
 // hasNoAnswer returns whether the code means that a source has no address for this cluster, as opposed to a wrong one.
 func hasNoAnswer(code reason.Code) bool {
-	return code == reason.NoAnswer || code == reason.SeveralExporters || code == reason.ServiceAddress
+	return code == reason.NoAnswer || code.Is(reason.Ownership) || code == reason.ServiceAddress
 }

@@ -253,9 +253,9 @@ func TestResolveObjects(t *testing.T) {
 			code:    reason.NoAnswer,
 		},
 		{
-			name:        "a ServiceImport that only a peer exports is ignored",
+			name:        "a ServiceImport that only a peer exports is rejected",
 			objects:     []string{propertyA, otherCluster.Replace(serviceImport)},
-			code:        reason.NoAnswer,
+			code:        reason.OtherExporter,
 			particulars: []string{"exported by cluster cluster-b, but this cluster is cluster-a"},
 		},
 		{
@@ -266,7 +266,7 @@ func TestResolveObjects(t *testing.T) {
 		{
 			name:        "a ServiceImport needs a cluster ID",
 			objects:     []string{serviceImport},
-			code:        reason.LookupUnconfigured,
+			code:        reason.OtherExporter,
 			particulars: []string{"exported by cluster cluster-a, but this cluster's ID is unknown"},
 		},
 		{

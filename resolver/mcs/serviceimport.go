@@ -44,7 +44,9 @@ func keepImport(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if len(importIPs(object)) == 0 && len(importExporters(object)) == 0 {
 		return kube.KeepIdentity(object)
 	}
-	if object.GetLabels()[importNamespaceLabel] != "" {
+	// A ServiceImport with the name of its Service is the standard one, whichever labels it has.
+	labels := object.GetLabels()
+	if labels[importNamespaceLabel] != "" && labels[importServiceLabel] != object.GetName() {
 		return keepOfSubmariner(object)
 	}
 	return keepPlain(object)
@@ -91,28 +93,17 @@ func (p *Provider) serviceImport(
 		return netip.Addr{}, reason.Errorf(reason.ServiceAddress, "%s has the ClusterIP %s of the derived Service %s",
 			owner, strings.Join(ips, ", "), derived)
 	}
-	exporters := importExporters(object)
-	switch {
-	case len(exporters) > 1:
-		return netip.Addr{}, reason.Errorf(reason.SeveralExporters,
-			"%s lists the clusters %s", owner, strings.Join(exporters, ", "))
-	case len(exporters) == 0:
+	if len(importExporters(object)) == 0 {
 		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s doesn't list an exporting cluster", owner)
-	case m.ClusterID == "" && p.options.DNSWithoutClusterID:
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer, "%s is exported by cluster %s", owner, exporters[0])
-	case m.ClusterID == "":
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
-			"%s is exported by cluster %s, but this cluster's ID is unknown: set --cluster-id",
-			owner, exporters[0])
-	case exporters[0] != m.ClusterID:
-		return netip.Addr{}, reason.Errorf(reason.NoAnswer,
-			"%s is exported by cluster %s, but this cluster is %s", owner, exporters[0], m.ClusterID)
+	}
+	if refusal := refuseExporters(object, m.ClusterID); refusal != nil {
+		return netip.Addr{}, refusal
 	}
 	return oneAddress(ips, m.GlobalCIDRs, owner)
 }
 
-// refuseShared returns why the address of the plain DNS name may belong to another cluster, or nil. Without a
-// ServiceImport, only the range of global IPs tells the clusters apart.
+// refuseShared returns why the address of the plain DNS name may belong to another cluster, or nil. Unless a
+// ServiceImport names an exporter, only the range of global IPs tells the clusters apart.
 func (p *Provider) refuseShared(ctx context.Context, req resolver.Request, m Membership) *reason.Reason {
 	from := p.cached
 	if req.Latest {
@@ -123,15 +114,27 @@ func (p *Provider) refuseShared(ctx context.Context, req resolver.Request, m Mem
 	if err != nil || object == nil {
 		return reason.OfSource(err)
 	}
-	switch exporters := importExporters(object); {
-	case len(exporters) > 1:
-		return reason.Errorf(reason.SeveralExporters, "the clusters %s all export %s",
-			strings.Join(exporters, ", "), plainName(req))
-	case object.GetAnnotations()[clustersetIPAnnotation] == "true":
+	if object.GetAnnotations()[clustersetIPAnnotation] == "true" {
 		return reason.Errorf(reason.SeveralExporters, "%s has an IP that all clusters share", plainName(req))
-	case len(exporters) == 1 && m.ClusterID != "" && exporters[0] != m.ClusterID:
-		return reason.Errorf(reason.NoAnswer, "%s belongs to cluster %s, but this cluster is %s",
-			plainName(req), exporters[0], m.ClusterID)
+	}
+	return refuseExporters(object, m.ClusterID)
+}
+
+// refuseExporters returns why the address that a ServiceImport stands for may belong to another cluster. It returns nil
+// if the ServiceImport names no exporter, or only the cluster with the given ID, which is empty if it is unknown.
+func refuseExporters(object *unstructured.Unstructured, id string) *reason.Reason {
+	name := "ServiceImport " + kube.SameName(object).String()
+	switch exporters := importExporters(object); {
+	case len(exporters) == 0:
+		return nil
+	case len(exporters) > 1:
+		return reason.Errorf(reason.SeveralExporters, "%s lists the clusters %s", name, strings.Join(exporters, ", "))
+	case id == "":
+		return reason.Errorf(reason.OtherExporter,
+			"%s is exported by cluster %s, but this cluster's ID is unknown", name, exporters[0])
+	case exporters[0] != id:
+		return reason.Errorf(reason.OtherExporter,
+			"%s is exported by cluster %s, but this cluster is %s", name, exporters[0], id)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,9 +42,20 @@ type Export struct {
 }
 
 // Ready reports whether a daemon may be given the global IP. The export has to be ours and Valid, and has to have an
-// address that the leader hasn't refused. The webhook holds a new mon or OSD until this is true.
+// address that the leader hasn't refused. The webhook holds a new mon or OSD until this is true. A lookup that
+// fails after the address is known doesn't count, so that it can't make anything happen to a running daemon.
 func (e Export) Ready() bool {
-	return e.Managed && e.Valid == metav1.ConditionTrue && e.GlobalIP.IsValid() && e.Refused == ""
+	isUsable := e.Refused == "" || e.Refused.Is(reason.Unconfirmed)
+	return e.Managed && e.Valid == metav1.ConditionTrue && e.GlobalIP.IsValid() && isUsable
+}
+
+// MayServe reports whether the export still leads to the daemon at this address, for all we know. Unlike Ready, it
+// disregards a doubt about whose address that is.
+func (e Export) MayServe(address netip.Addr) bool {
+	if e.Refused.Is(reason.Ownership) {
+		e.SetRefusal(nil)
+	}
+	return e.Ready() && e.GlobalIP == address
 }
 
 // Name returns the export's name for messages, such as "ServiceExport rook-ceph/rook-ceph-mon-a".

@@ -78,10 +78,11 @@ func (d Daemon) isOrphaned() bool {
 }
 
 // MonWithoutGlobalIP returns a listed mon that either isn't listed at its global IP or doesn't advertise it, and false
-// if there is no such mon. A peer can't use a token that contains this mon, so the connect command refuses it.
+// if there is no such mon. An address that may be another cluster's doesn't count as the mon's global IP. A peer can't
+// use a token that contains this mon, so the connect command refuses it.
 func MonWithoutGlobalIP(daemons []Daemon) (Daemon, bool) {
 	for _, d := range daemons {
-		isUsable := d.AtGlobalIP() && d.Listed == d.Address && !d.Foreign
+		isUsable := d.AtGlobalIP() && d.Listed == d.Address && !d.Foreign && !d.Export.Refused.Is(reason.Ownership)
 		if d.Daemon.Type == rook.Mon && d.Listed.IsValid() && !isUsable {
 			return d, true
 		}

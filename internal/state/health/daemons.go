@@ -101,6 +101,9 @@ func (e *evaluation) addressFinding(d inventory.Daemon) Finding {
 		return f
 	case isUnserved:
 		return ofDaemon(d, unserved)
+	case d.Export.Refused != "":
+		// The address is only unconfirmed, so it comes last: the serving objects would say more about the cause.
+		return ofDaemon(d, reason.Reason{Code: d.Export.Refused, Detail: d.Export.RefusedDetail})
 	}
 	return ofDaemon(d, state)
 }

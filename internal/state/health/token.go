@@ -23,8 +23,11 @@ func (e *evaluation) token() Finding {
 		if f.Class == reason.Healthy {
 			f = ofDaemon(mon, reason.Reason{Code: reason.PeerTokenStale})
 		}
-		f.Message = fmt.Sprintf("%s contains %s, which isn't at its global IP, so don't copy the Secret to a peer",
-			secret, mon.Daemon)
+		format := "%s contains %s, which isn't at its global IP, so don't copy the Secret to a peer"
+		if mon.Export.Refused.Is(reason.Ownership) {
+			format = "%s contains %s, whose address may lead to another cluster, so don't copy the Secret to a peer"
+		}
+		f.Message = fmt.Sprintf(format, secret, mon.Daemon)
 		return f
 	}
 	since := e.RookMemory.TokenCorrectSince

@@ -65,3 +65,20 @@ func TestTheLeadersVerdictStandsInForObjectsThatTheUserMayNotRead(t *testing.T) 
 		require.Equal(t, want, health.Diagnose(in).Daemons[0].Code)
 	}
 }
+
+func TestRefusalIsReportedForARunningMon(t *testing.T) {
+	for _, code := range append(reason.With(reason.Unconfirmed), reason.With(reason.Ownership)...) {
+		mon := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
+		mon.Daemon, mon.Listed, mon.Export.Refused = fixture.MonA, mon.Address, code
+		in := health.Input{Enabled: true, Cluster: &inventory.Cluster{}, Daemons: []inventory.Daemon{mon}}
+		diagnosis := health.Diagnose(in)
+		require.Equal(t, code, diagnosis.Daemons[0].Code)
+		require.Contains(t, []reason.Class{reason.Unhealthy, reason.Unknown}, diagnosis.Class, code)
+		require.Equal(t, code.Is(reason.Ownership), diagnosis.Token.Code == code, code)
+
+		if code.Is(reason.Unconfirmed) {
+			in.Unserved = map[string]reason.Reason{mon.Daemon.Name(): {Code: reason.AllocationLost}}
+			require.Equal(t, reason.AllocationLost, health.Diagnose(in).Daemons[0].Code, "the cause comes first")
+		}
+	}
+}

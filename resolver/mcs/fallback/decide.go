@@ -218,7 +218,7 @@ func (d *decider) step(daemon inventory.Daemon) Step {
 	switch {
 	case d.IsWithoutGlobalnet && existing == nil:
 		return Step{}
-	case d.IsWithoutGlobalnet && daemon.Export.Ready() && daemon.Export.GlobalIP == address:
+	case d.IsWithoutGlobalnet && daemon.Export.MayServe(address):
 	case d.isProbeFailing:
 		cause = v1alpha1.CauseMonsUnreachable
 	case !isServed:
