@@ -2,18 +2,14 @@ package webhook
 
 import (
 	"context"
-	"fmt"
 	"net/netip"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
@@ -98,19 +94,4 @@ func detach(ctx context.Context, limit time.Duration) (context.Context, context.
 		limit = min(limit, time.Until(deadline))
 	}
 	return context.WithTimeout(context.WithoutCancel(ctx), limit)
-}
-
-// decode decodes an object in an admission request. There is no need to check its version, because the API server
-// converts the object to the version that the webhook configuration asks for.
-func decode[T any](raw runtime.RawExtension, what string) (*T, error) {
-	object := new(T)
-	if err := json.Unmarshal(raw.Raw, object); err != nil {
-		return nil, decodeError(what, err)
-	}
-	return object, nil
-}
-
-// decodeError shortens the error of a decoder, which can quote a value of any length.
-func decodeError(what string, err error) error {
-	return fmt.Errorf("decode the %s: %s", what, reason.Shorten(err.Error(), reason.MaxDetail))
 }

@@ -66,9 +66,6 @@ func TestInternalErrorsOnlyRefuseNewDaemons(t *testing.T) {
 			},
 			"a mon Service": {MonServicePath, creation(t, monService("a", "242.1.255.1")), false},
 		} {
-			if fault == "an object that cannot be decoded" && request == "a CephConnection" {
-				continue // Any JSON object is one.
-			}
 			t.Run(fault+" on "+request, func(t *testing.T) {
 				w := newFakeCluster()
 				s := newStage(t, w, Options{Hold: shortHold, MaxHeld: 1})

@@ -73,7 +73,9 @@ func TestErrorAboutAHugeObjectIsShort(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newStage(t, newFakeCluster(), Options{})
 			req := byHand(creation(t, c.object))
-			req.Object.Raw = []byte(`{"metadata":{"creationTimestamp":"` + strings.Repeat("k", 1<<20) + `"}}`)
+			long := strings.Repeat("k", 1<<20)
+			req.Object.Raw = []byte(`{"data":{"` + long + `":1},` +
+				`"spec":{"template":{"metadata":{"creationTimestamp":"` + long + `"}}}}`)
 			response := s.handle(t.Context(), c.path, req)
 			require.Less(t, response.Size(), maxBytes)
 			require.Less(t, s.log.Len(), maxBytes)

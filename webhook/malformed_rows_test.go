@@ -359,10 +359,11 @@ func malformedDeployments() []malformed {
 		},
 		{
 			name: "replicas that are a text", from: "osd", edit: at("request.object.spec.replicas", "1"),
-			wanted: "refused internal_fault",
+			wanted: "patched rewritten",
 		},
 		{
-			name: "replicas of 56 digits", from: "osd", edit: at("request.object.spec.replicas", json.Number(digits)),
+			name: "a grace period of 56 digits", from: "osd",
+			edit:   at("request.object.spec.template.spec.terminationGracePeriodSeconds", json.Number(digits)),
 			wanted: "refused internal_fault",
 		},
 		{
@@ -388,7 +389,13 @@ func malformedDeployments() []malformed {
 		}, wanted: "patched rewritten"},
 		{
 			name: "a time that is not a time", from: "osd",
-			edit: at("request.object.metadata.creationTimestamp", "yesterday"), wanted: "refused internal_fault",
+			edit:   at("request.object.spec.template.metadata.creationTimestamp", "yesterday"),
+			wanted: "refused internal_fault",
+		},
+		{
+			name: "a quantity that is a list", from: "osd",
+			edit:   at("request.object.spec.template.spec.overhead", map[string]any{"cpu": []any{}}),
+			wanted: "refused internal_fault",
 		},
 		{
 			name: "a mon without container init-mon-fs", from: "mon",

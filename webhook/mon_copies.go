@@ -2,14 +2,13 @@ package webhook
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -22,8 +21,8 @@ import (
 // monCopy corrects one kind of object that Rook copies the mon addresses into, so that it agrees with the stored mon
 // endpoints. It never denies a request.
 type monCopy[T client.Object] struct {
-	view      View
-	newObject func() T
+	view   View
+	decode func(raw runtime.RawExtension, what string) (T, error)
 	// namespaces returns the namespaces of the CephClusters whose mons appear in the object.
 	namespaces func(context.Context, T) ([]string, error)
 	// update replaces the mon addresses in the object with the stored ones, which are keyed by namespace.
@@ -31,13 +30,9 @@ type monCopy[T client.Object] struct {
 }
 
 func (c *monCopy[T]) decide(ctx context.Context, req admission.Request) (answer, error) {
-	written := c.newObject()
-	if err := json.Unmarshal(req.Object.Raw, written); err != nil {
-		if req.Kind.Kind == secretKind {
-			// The decoder's error may quote some of the Secret's data.
-			err = errors.New("not a valid Secret")
-		}
-		return answer{}, decodeError(req.Kind.Kind, err)
+	written, err := c.decode(req.Object, req.Kind.Kind)
+	if err != nil {
+		return answer{}, err
 	}
 	stored, err := c.storedMons(ctx, written)
 	if err != nil {
@@ -103,7 +98,7 @@ const secretKind = "Secret"
 func newCephConfig(view View) decider {
 	return &monCopy[*corev1.Secret]{
 		view:       view,
-		newObject:  func() *corev1.Secret { return &corev1.Secret{} },
+		decode:     decodeCephConfig,
 		namespaces: ownNamespace[*corev1.Secret],
 		update: func(s *corev1.Secret, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=mon-host
@@ -117,7 +112,7 @@ func newCephConfig(view View) decider {
 func newActiveMons(view View) decider {
 	return &monCopy[*discoveryv1.EndpointSlice]{
 		view:       view,
-		newObject:  func() *discoveryv1.EndpointSlice { return &discoveryv1.EndpointSlice{} },
+		decode:     decodeEndpointSlice,
 		namespaces: ownNamespace[*discoveryv1.EndpointSlice],
 		update: func(s *discoveryv1.EndpointSlice, stored map[string]monlist.StoredMons) (bool, error) {
 			// +guard=endpoint-slices
@@ -129,8 +124,8 @@ func newActiveMons(view View) decider {
 // newCSIConfig returns the decider for the CSI drivers' ConfigMap, which lists all CephClusters of one operator.
 func newCSIConfig(view View) decider {
 	return &monCopy[*corev1.ConfigMap]{
-		view:      view,
-		newObject: func() *corev1.ConfigMap { return &corev1.ConfigMap{} },
+		view:   view,
+		decode: decodeConfigMap,
 		namespaces: func(ctx context.Context, c *corev1.ConfigMap) ([]string, error) {
 			// Only return the namespaces that the ConfigMap mentions. Each one costs a call to the API server, and all
 			// calls share one timeout.
@@ -154,8 +149,8 @@ func newCSIConfig(view View) decider {
 // the namespace of its CephCluster.
 func newCephConnection(view View) decider {
 	return &monCopy[*unstructured.Unstructured]{
-		view:      view,
-		newObject: func() *unstructured.Unstructured { return &unstructured.Unstructured{} },
+		view:   view,
+		decode: decodeCephConnection,
 		namespaces: func(ctx context.Context, u *unstructured.Unstructured) ([]string, error) {
 			enabled, err := view.Enabled(ctx, u.GetName())
 			if err != nil {

@@ -5,7 +5,6 @@ import (
 	"net/netip"
 
 	admissionv1 "k8s.io/api/admission/v1"
-	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -22,7 +21,7 @@ type monServices struct {
 }
 
 func (s *monServices) decide(ctx context.Context, req admission.Request) (answer, error) {
-	incoming, err := decode[corev1.Service](req.Object, "Service")
+	incoming, err := decodeService(req.Object)
 	if err != nil {
 		return answer{}, err
 	}

@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -55,7 +54,7 @@ func (d *deployments) decideOrWaitForExport(
 				a.replaceReason(input.Daemon, exportErr)
 			}
 			if decision.Action == admit.Rewrite {
-				a.patch, err = json.Marshal(decision.Changes)
+				a.patch, err = advertise.EncodePatch(decision.Changes)
 			}
 			return a, err
 		}

@@ -9,6 +9,7 @@
 //   - existing_daemon.go decides whether an update keeps the daemon's address or changes it.
 //   - template.go keeps an update that only differs in the address from restarting the daemon.
 //   - patch.go builds the JSON patch.
+//   - quantity.go compares and copies the quantities of a pod template, which are decoded as text.
 package advertise
 
 import (

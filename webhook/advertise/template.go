@@ -6,18 +6,27 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/conversion"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/rook-clusterset/rook-clusterset/internal/model/admit"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 	"github.com/rook-clusterset/rook-clusterset/internal/rook/cephflag"
 )
 
+// templateEquality is the equality of Kubernetes, extended to quantities that have not been parsed.
+var templateEquality = func() conversion.Equalities {
+	equalities := equality.Semantic.Copy()
+	utilruntime.Must(equalities.AddFunc(isSameQuantity))
+	return equalities
+}()
+
 // differsOnlyInAddress reports whether two pod templates of a daemon are equal apart from what the webhook adds: the
 // address flags, the variable with the pod IP, and the init container of an MDS or mgr.
 func differsOnlyInAddress(kind rook.Type, written, stored *corev1.PodTemplateSpec) bool {
 	// If both have our init container, compare it too. A difference, such as a new image, is then the client's intent.
 	keepsInitContainer := hasAddressInitContainer(&written.Spec) && hasAddressInitContainer(&stored.Spec)
-	return equality.Semantic.DeepEqual(withoutAddress(kind, written, keepsInitContainer),
+	return templateEquality.DeepEqual(withoutAddress(kind, written, keepsInitContainer),
 		withoutAddress(kind, stored, keepsInitContainer))
 }
 
