@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/rook-clusterset/rook-clusterset/api/advice"
 	"github.com/rook-clusterset/rook-clusterset/api/outcome"
@@ -15,15 +16,9 @@ import (
 
 // checkPolicies finds missing ValidatingAdmissionPolicies.
 func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
-	shipped, err := objectsOf(manifests.Install)
+	wanted, err := denyingPolicies()
 	if err != nil {
 		return outcome.Outcome{}, err
-	}
-	var wanted []string
-	for _, object := range shipped {
-		if object.GetKind() == "ValidatingAdmissionPolicy" {
-			wanted = append(wanted, object.GetName())
-		}
 	}
 	policies := &admissionregistrationv1.ValidatingAdmissionPolicyList{}
 	if err := e.Client.List(ctx, policies); err != nil {
@@ -34,6 +29,22 @@ func checkPolicies(ctx context.Context, e *Env) (outcome.Outcome, error) {
 		return outcome.Outcome{}, kube.Failed(err, "list the ValidatingAdmissionPolicyBindings")
 	}
 	return e.lacking("policies", policiesOutcome(e.Installer, wanted, policies.Items, bindings.Items)), nil
+}
+
+// denyingPolicies returns the names of the shipped policies that deny requests. Nothing depends on one that only warns.
+func denyingPolicies() (names []string, _ error) {
+	shipped, err := objectsOf(manifests.Install)
+	if err != nil {
+		return nil, err
+	}
+	for _, object := range shipped {
+		policy, _, _ := unstructured.NestedString(object.Object, "spec", "policyName")
+		actions, _, _ := unstructured.NestedStringSlice(object.Object, "spec", "validationActions")
+		if slices.Contains(actions, string(admissionregistrationv1.Deny)) {
+			names = append(names, policy)
+		}
+	}
+	return names, nil
 }
 
 func policiesOutcome(
