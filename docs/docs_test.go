@@ -80,7 +80,7 @@ func TestPagesForUsersAreWrittenForUsers(t *testing.T) {
 }
 
 func TestExamplesAreYAML(t *testing.T) {
-	block := regexp.MustCompile("(?ms)(?:^```yaml|<<'?YAML'?)\n(.*?)^( *)(?:```|YAML)$")
+	block := regexp.MustCompile("(?ms)(?:^```yaml[^\n]*|<<'?YAML'?)\n(.*?)^( *)(?:```|YAML)$")
 	found := 0
 	for _, page := range userPages(t) {
 		for _, match := range block.FindAllStringSubmatch(read(t, filepath.Join(root, page)), -1) {

@@ -80,7 +80,13 @@ func flagsOfPage(t *testing.T) (flags []string) {
 	var values struct{ Flags map[string]any }
 	require.NoError(t, yaml.Unmarshal(regexp.MustCompile("(?s)```yaml\n(.*?) *```").FindSubmatch(page)[1], &values))
 	for name, value := range values.Flags {
-		flags = append(flags, fmt.Sprintf("--%s=%v", name, value))
+		items, isList := value.([]any)
+		if !isList {
+			items = []any{value}
+		}
+		for _, item := range items {
+			flags = append(flags, fmt.Sprintf("--%s=%v", name, item))
+		}
 	}
 	return flags
 }

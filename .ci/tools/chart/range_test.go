@@ -51,7 +51,7 @@ func TestChartAcceptsTheDocumentedExamples(t *testing.T) {
 	require.NotEmpty(t, examples)
 	for _, example := range examples {
 		t.Run(example[1], func(t *testing.T) {
-			found := rendered(t, example[2]+"  mode: delegated\n  "+ranges)
+			found := rendered(t, example[2])
 			require.Contains(t, fmt.Sprint(found.manager(t, "args")), "--load-balancer-annotation=")
 		})
 	}
