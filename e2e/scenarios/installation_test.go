@@ -31,9 +31,9 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
 )
 
-// TestInstallation runs the commands of the documentation on a cluster with cert-manager, Submariner and Rook's
-// operator.
-func TestInstallation(t *testing.T) {
+// newUserBeforeInstallation returns the user of a cluster that only has cert-manager, Submariner and Rook's operator.
+func newUserBeforeInstallation(t *testing.T) user {
+	t.Helper()
 	waitForSlots(t, semaphore.NewWeighted(1), 1)
 	plane, err := controlplane.Start(t.Context())
 	require.NoError(t, err)
@@ -47,7 +47,12 @@ func TestInstallation(t *testing.T) {
 	u := newUser(newCluster(t, w, "rook-ceph", false))
 	u.createRookDeployment()
 	u.startOperator(reportsHealth)
+	return u
+}
 
+// TestInstallation runs the commands of the documentation.
+func TestInstallation(t *testing.T) {
+	u := newUserBeforeInstallation(t)
 	u.step("the quick start creates a cluster with global IPs", func(t *testing.T) {
 		// Both clusters of the quick start are this one, so each command also runs on its own result.
 		u.run("for c in east west; do kubectl config set-context $c --cluster=plane --user=plane; done")
@@ -59,8 +64,6 @@ func TestInstallation(t *testing.T) {
 		u.runPages("create-ceph")
 		u.runPages("global-ips")
 		u.waitForGlobalIPs(3)
-		u.requireDocumentedOutput("docs/get-started/quick-start.md",
-			u.run("kubectl rook-clusterset status -n rook-ceph"))
 		u.run("kubectl rook-clusterset check -n rook-ceph --wait=" + waitForCheck)
 		u.requireDocumentedMetrics()
 	})
@@ -245,8 +248,8 @@ func (u user) run(script string) string {
 // needsMutatingPolicies matches what a user leaves out before Kubernetes 1.36.
 var needsMutatingPolicies = regexp.MustCompile(`.*(keep-addresses|mutatingadmissionpolic).*|--set keepAddresses\S+`)
 
-// runPages runs the blocks of the documentation with the name, in the order of the pages.
-func (u user) runPages(name string) {
+// runPages runs the blocks of the documentation with the name, in the order of the pages, and returns their output.
+func (u user) runPages(name string) (printed string) {
 	u.t.Helper()
 	blocks, err := pages.ToRun(u.root, name)
 	require.NoError(u.t, err)
@@ -259,8 +262,10 @@ func (u user) runPages(name string) {
 		const release = "rook-clusterset manifests/chart"
 		block.Script = strings.ReplaceAll(block.Script, release, release+" --set agent.enabled=false")
 		// The time limits in the documentation are too short for a slow machine.
-		u.run(regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`).ReplaceAllString(block.Script, "$1="+waitForCheck))
+		timeLimit := regexp.MustCompile(`(--wait|--timeout)[ =]\dm\b`)
+		printed += u.run(timeLimit.ReplaceAllString(block.Script, "$1="+waitForCheck))
 	}
+	return printed
 }
 
 // render applies the manifests that the chart has with these values, without a Helm release.
@@ -345,23 +350,6 @@ func (u user) requireUninstalled() {
 	u.reconcile()
 	require.True(u.t, u.monsAtGlobalIPs(3))
 	u.waitUntil("Rook has restarted the OSDs without global IPs", func() bool { return u.osdsAtClusterIPs(3) })
-}
-
-// variable is what differs from one cluster to the next in the output of a command.
-var variable = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]+Z|(\d+[dhms])+\b|[\d.]+`)
-
-// requireDocumentedOutput asserts that the command prints each line that the page shows.
-func (u user) requireDocumentedOutput(page, printed string) {
-	u.t.Helper()
-	shown, err := pages.Shown(u.root, page)
-	require.NoError(u.t, err)
-	lines := func(text string) (all []string) {
-		for line := range strings.Lines(variable.ReplaceAllString(text, "N")) {
-			all = append(all, strings.Join(strings.Fields(line), " "))
-		}
-		return all
-	}
-	require.Subset(u.t, append(lines(printed), ""), lines(strings.Join(shown, "")))
 }
 
 var metric = regexp.MustCompile(`(?m)^# TYPE (rook_clusterset_\w+) `)

@@ -52,6 +52,11 @@ func TestNewRoutedCluster(t *testing.T) {
 		c.requireCopies("EndpointSlice rook-ceph-active-mons-ipv4", "CephConnection "+c.Namespace)
 		c.waitUntilReady()
 	})
+	c.step("status prints what the quick start shows", func(t *testing.T) {
+		said, err := c.World.Run(t.Context(), "status", "-n", c.Namespace, "--wait")
+		require.NoError(t, err)
+		c.requireDocumentedOutput("docs/get-started/quick-start.md", said.Out)
+	})
 	c.step("a mgr and an MDS get addresses of their block", func(*testing.T) {
 		// The mgr comes first, so that the addresses are not in the order of the names.
 		c.label("mgr", "true")
