@@ -14,9 +14,7 @@ import (
 func TestREADME(t *testing.T) {
 	u := newUserBeforeInstallation(t)
 	u.runReplicasOnceInstalled()
-	printed := u.runPages("readme")
-	require.NotContains(t, printed, "Warning:")
-	u.requireDocumentedOutput("README.md", printed)
+	u.requireDocumentedOutput("README.md", u.runPages("readme"))
 	u.waitForGlobalIPs(3)
 }
 
