@@ -53,10 +53,13 @@ func (d Daemon) IsRemoved() bool { return d.Code == reason.Leaving }
 // IsCounted reports whether the daemon still exists and rook-clusterset manages its address.
 func (d Daemon) IsCounted() bool { return !d.IsRemoved() && d.Target.Kind != inventory.Unmanaged }
 
-// ServesGlobalIP reports whether the daemon is meant to use a global IP, and is running and healthy at that address.
+// ServesGlobalIP reports whether the daemon is meant to use a global IP, and is running and healthy at that address. A
+// daemon that a migration has restarted counts as soon as it is available, because a whole batch is confirmed at once.
 func (d Daemon) ServesGlobalIP() bool {
 	runsThere := d.Observed.AtGlobalIP() && !d.Observed.Stopped
-	return d.Target.Kind == inventory.GlobalIP && d.Class == reason.Healthy && runsThere
+	isBack := d.Code == reason.DaemonRestarts && d.Observed.Rollout.Available
+	isWell := d.Class == reason.Healthy || isBack
+	return d.Target.Kind == inventory.GlobalIP && isWell && runsThere
 }
 
 // Diagnosis is the health of a namespace.

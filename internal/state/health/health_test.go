@@ -90,3 +90,17 @@ func TestLostAddressesThatCostTheQuorumComeFirst(t *testing.T) {
 		})
 	}
 }
+
+func TestOSDOfABatchCountsOnceItIsBack(t *testing.T) {
+	for isAvailable, want := range map[bool]int{false: 0, true: 1} {
+		osd := inventory.Daemon{Observed: fixture.CreatedMon("242.0.0.1", "10.96.0.1")}
+		osd.Daemon = rook.Daemon{Type: rook.OSD, ID: "0"}
+		osd.Export.Asked = inventory.AddressChange{For: osd.Address, Stage: inventory.Marked}
+		osd.Rollout.Available = isAvailable
+		snapshot := inventory.Snapshot{Enabled: true, Cluster: &inventory.Cluster{}, Daemons: []inventory.Daemon{osd}}
+		diagnosis := health.Diagnose(health.Input{Snapshot: snapshot})
+		require.Equal(t, reason.DaemonRestarts, diagnosis.Daemons[0].Code)
+		_, atGlobalIPs := diagnosis.Count()
+		require.Equal(t, want, atGlobalIPs)
+	}
+}
