@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -25,6 +28,14 @@ var clientKinds = []struct {
 	{corev1.SchemeGroupVersion.WithKind("ConfigMap"), "data"},
 	{corev1.SchemeGroupVersion.WithKind("PersistentVolume"), "spec"},
 	{corev1.SchemeGroupVersion.WithKind("Pod"), "spec"},
+	{corev1.SchemeGroupVersion.WithKind("PodTemplate"), "template"},
+	{corev1.SchemeGroupVersion.WithKind("ReplicationController"), "spec"},
+	{appsv1.SchemeGroupVersion.WithKind("DaemonSet"), "spec"},
+	{appsv1.SchemeGroupVersion.WithKind("Deployment"), "spec"},
+	{appsv1.SchemeGroupVersion.WithKind("ReplicaSet"), "spec"},
+	{appsv1.SchemeGroupVersion.WithKind("StatefulSet"), "spec"},
+	{batchv1.SchemeGroupVersion.WithKind("CronJob"), "spec"},
+	{batchv1.SchemeGroupVersion.WithKind("Job"), "spec"},
 	{storagev1.SchemeGroupVersion.WithKind("StorageClass"), "parameters"},
 	{csiOperator.WithKind("CephConnection"), "spec"},
 }
@@ -77,7 +88,11 @@ func (s *surroundings) followsMons(kind string, object *unstructured.Unstructure
 	name := object.GetName()
 	isInCluster, isAtOperator := object.GetNamespace() == s.in.Namespace, object.GetNamespace() == s.operatorNamespace
 	switch kind {
-	case "Pod":
+	case "ReplicaSet", "Job":
+		// The owner's template is the one to change.
+		owner := metav1.GetControllerOf(object)
+		return owner != nil && (owner.Kind == "Deployment" || owner.Kind == "CronJob")
+	case "Pod", "Deployment":
 		return isInCluster && object.GetLabels()[rook.DaemonTypeLabel] != ""
 	case "CephConnection":
 		return isAtOperator && name == s.in.Namespace

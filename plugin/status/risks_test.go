@@ -27,6 +27,8 @@ var apiVersions = map[string]string{
 	"NetworkFence": "csiaddons.openshift.io/v1alpha1", "StorageClass": "storage.k8s.io/v1",
 	"NetworkPolicy": "networking.k8s.io/v1", "CephBlockPool": "ceph.rook.io/v1",
 	"ConfigMap": "v1", "Pod": "v1", "PersistentVolume": "v1", "Service": "v1", "Namespace": "v1",
+	"PodTemplate": "v1", "ReplicationController": "v1", "Job": "batch/v1", "CronJob": "batch/v1",
+	"Deployment": "apps/v1", "StatefulSet": "apps/v1", "ReplicaSet": "apps/v1", "DaemonSet": "apps/v1",
 }
 
 // objectsOf parses lines of the form "KIND [NAMESPACE/]NAME FIELDS", where the fields are in YAML.
@@ -226,5 +228,34 @@ func TestRuleForAnotherPortDoesNotAdmitNodes(t *testing.T) {
 			},
 		}}
 		require.Equal(t, want, policiesAgainstNodes([]networkingv1.NetworkPolicy{policy}, nil))
+	}
+}
+
+func TestPlanSearchesPodTemplates(t *testing.T) {
+	const (
+		pod      = "spec: {volumes: [{name: v, cephfs: {monitors: ['10.96.0.1:6789']}}]}"
+		template = "spec: {replicas: 0, template: {" + pod + "}}"
+		job      = "spec: {template: {" + pod + "}}"
+		ownedBy  = "metadata: {ownerReferences: [{controller: true, name: a, kind: "
+	)
+	for line, isNamed := range map[string]bool{
+		"Pod shop/a " + pod:                                 true,
+		"PodTemplate shop/a template: {" + pod + "}":        true,
+		"Deployment shop/a " + template:                     true,
+		"StatefulSet shop/a " + template:                    true,
+		"ReplicaSet shop/a " + template:                     true,
+		"ReplicationController shop/a " + template:          true,
+		"DaemonSet shop/a " + job:                           true,
+		"Job shop/a " + job:                                 true,
+		"CronJob shop/a spec: {jobTemplate: {" + job + "}}": true,
+
+		"Job shop/a " + ownedBy + "CronJob}]}, " + job:                                    false,
+		"ReplicaSet shop/a " + ownedBy + "Deployment}]}, " + template:                     false,
+		"Deployment rook-ceph/a metadata: {labels: {ceph_daemon_type: mon}}, " + template: false,
+	} {
+		object := objectsOf(t, line)[0]
+		name := nameOf(object.GetObjectKind().GroupVersionKind().Kind, object)
+		warnings := monClientRisks(t.Context(), surroundingsOf(plugintest.Mon{}.Stored(t, object)))
+		require.Equal(t, isNamed, strings.Contains(strings.Join(warnings, " "), name), line)
 	}
 }
