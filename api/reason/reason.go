@@ -249,6 +249,8 @@ var (
 		"can't be replaced yet, because that could cut off volumes that were mounted with msgr1")
 	ReconcileSkipped = define("do_not_reconcile", Migration, 0,
 		"is waiting, because the ceph.rook.io/do-not-reconcile label has paused Rook")
+	RookSkipsCluster = define("rook_skips_cluster", Migration|Warning, 0,
+		"can't be migrated while Rook doesn't reconcile the CephCluster")
 	ClusterNotReady = define("cephcluster_not_ready", Migration, 0,
 		"is waiting for Rook to finish reconciling")
 	StatusOld = define("status_old", Migration|Warning, 0,

@@ -339,6 +339,10 @@ var remedies = map[Code]remedy{
 		Unhealthy, "Remove that option. Rook gives the current mon addresses to its daemons, its toolbox and the CSI " +
 			"driver by itself.",
 	},
+	RookSkipsCluster: {
+		Unhealthy, "Make that change, so that Rook reconciles again. The migration depends on Rook to publish the " +
+			"new addresses, and to replace a mon that fails.",
+	},
 	LegacyClients: {
 		Unhealthy, "One at a time, drain the nodes that mounted volumes before msgr2 was required. Then confirm the " +
 			"replacement by giving the namespace the rook-clusterset.io/mon-migration=replace label (" +

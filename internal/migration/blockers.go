@@ -87,6 +87,7 @@ func Blockers(in method.Input) []Blocker {
 	}
 	for _, d := range restartedAfterMons(in, remaining) {
 		add(d.Daemon, method.CannotStart(in, d), true)
+		add(d.Daemon, method.DeploymentSkipped(in, d), true)
 		if len(remaining) == 0 {
 			addLasting(d)
 		}

@@ -57,6 +57,13 @@ func ReadInput(
 		// MoveSupport can change which method is selected, and with it what is needed.
 		wanted = needs(in)
 	}
+	// The daemons point to these denials, so their remedies get the numbers too.
+	if len(in.Denied) > 0 {
+		demand := Demand(in)
+		for i := range in.Denied {
+			in.Denied[i].Demand = demand
+		}
+	}
 	if wanted.Nodes {
 		err = ReadNodes(ctx, v, &in)
 	}

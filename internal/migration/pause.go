@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
 	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
@@ -61,9 +63,7 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 	}
 	ctx, cancel := context.WithTimeout(ctx, method.StepTimeout)
 	defer cancel()
-	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
-	err := kube.PatchMetadata(ctx, l.writer.Client, report.ClusterReference(cluster), v1alpha1.Manager, fields)
-	err = inventory.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
+	err := labelCluster(ctx, l.writer.Client, cluster, value)
 	l.recordPauseDenial(cluster, err)
 	if err != nil {
 		return fmt.Errorf("set label %s of CephCluster %s/%s: %w",
@@ -71,6 +71,13 @@ func (l *loop) setPause(ctx context.Context, cluster inventory.Cluster, pause bo
 	}
 	l.log.Info("Changed whether Rook reconciles the CephCluster", "namespace", cluster.Namespace, "paused", pause)
 	return nil
+}
+
+// labelCluster sets the label that pauses Rook. A nil value removes it.
+func labelCluster(ctx context.Context, writer client.Writer, cluster inventory.Cluster, value any) error {
+	fields := map[string]any{"labels": map[string]any{rook.SkipReconcileLabel: value}}
+	err := kube.PatchMetadata(ctx, writer, report.ClusterReference(cluster), v1alpha1.Manager, fields)
+	return inventory.DeniedWrite(rook.CephClusterKind, cluster.Name, err)
 }
 
 // resumeDisabled ends the pause of a CephCluster whose namespace was disabled in the middle of a migration.

@@ -15,7 +15,7 @@ const (
 )
 
 // operatorSettings are the only ones that the caches keep.
-var operatorSettings = []string{enforceHostNetwork, MonTimeoutSetting, MonIntervalSetting}
+var operatorSettings = []string{enforceHostNetwork, MonTimeoutSetting, MonIntervalSetting, ownNamespaceOnly}
 
 // OperatorSetting is a setting of Rook's operator. Its Value is empty if it isn't set.
 type OperatorSetting struct {
@@ -52,9 +52,10 @@ func operatorEnv(d *appsv1.Deployment, name string) (value string, isSet bool) {
 	return "", false
 }
 
-// TrimOperator reduces the Deployment of Rook's operator to the fields that Settings.OfOperator reads.
+// TrimOperator reduces the Deployment of Rook's operator to the fields that Settings reads.
 func TrimOperator(d *appsv1.Deployment) *appsv1.Deployment {
 	trimmed := &appsv1.Deployment{ObjectMeta: TrimMeta(d.ObjectMeta, OperatorLabel)}
+	trimmed.Spec.Replicas = d.Spec.Replicas
 	var env []corev1.EnvVar
 	for _, name := range operatorSettings {
 		if value, isSet := operatorEnv(d, name); isSet && len(value) <= MaxText {

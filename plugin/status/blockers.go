@@ -12,6 +12,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration"
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
+	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/network/cilium"
 	"github.com/rook-clusterset/rook-clusterset/internal/state/health"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
@@ -30,6 +31,8 @@ type planned struct {
 	acceptsGlobalIPs bool
 	// outside has the blockers that the objects of the migration don't show.
 	outside []blocker
+	// tooLow has the limits of quotas that those blockers name.
+	tooLow []inventory.Limit
 	// warnings are the risks that don't keep the migration from finishing, and notes only inform.
 	warnings []advice.Text
 	notes    []string
@@ -82,15 +85,16 @@ func readPlanned(ctx context.Context, c cluster.Connection, namespace string) (p
 	}
 	p.outside = installationBlockers(ctx, c)
 	nodesErr := migration.ReadNodes(ctx, c.View, &p.Input)
+	quotasErr := p.addWrites(ctx, c, provider.Provider)
 	rejected, podsErr := tryPods(ctx, c, p.ahead())
 	p.outside = append(p.outside, rejected...)
 	risksErrs := p.addRisks(ctx, c)
 	p.addCilium(ctx, c)
 	if p.ahead().SkipReason().Code == "" && input.Cluster.WantsGlobalIPs() {
 		warnings, unchecked := check.BeforeMigration(ctx, check.NewEnv(c), input.Snapshot)
-		p.warnings, p.unread = append(p.warnings, warnings...), unchecked
+		p.warnings, p.unread = append(p.warnings, warnings...), append(p.unread, unchecked...)
 	}
-	for _, err := range append([]error{nodesErr, podsErr}, risksErrs...) {
+	for _, err := range append([]error{nodesErr, quotasErr, podsErr}, risksErrs...) {
 		if apierrors.IsForbidden(err) {
 			p.unread = append(p.unread, fmt.Sprintf("The plan may not show everything that blocks it: %v", err))
 		} else if err != nil {

@@ -260,7 +260,7 @@ var (
 	stepsThatNeedAnAdmin = []reason.Code{
 		reason.NoFailover, reason.LegacyClients, reason.OutsideNetwork, reason.MonNotReplaced, reason.MoveImpossible,
 		reason.HasFloatingMon, reason.NewAddressUnreachable, reason.NoQuorum, reason.MonNotMoved,
-		reason.MonWaitsForQuorum, reason.MonHostFixed,
+		reason.MonWaitsForQuorum, reason.MonHostFixed, reason.RookSkipsCluster,
 		reason.MonUnreachable, reason.MoveUnconfirmed, reason.NotRewritten,
 	}
 )

@@ -31,8 +31,9 @@ func PlanCommand(version string) *cobra.Command {
 		Short: "Show how an existing cluster would be migrated to global IPs",
 		Long: "Show which mons and OSDs would be migrated and in what order, how long that would take, what clients " +
 			"would notice, and how to start or suspend the migration. Anything that would block the migration is " +
-			"listed first. That includes a daemon whose pod the API server rejects in a dry run. The command doesn't " +
-			"change anything, and you can run it before you enable the namespace.\n" +
+			"listed first. That includes a ResourceQuota without enough room, and a daemon's pod or a write of " +
+			"rook-clusterset that the API server rejects in a dry run. The command doesn't change anything, and you " +
+			"can run it before you enable the namespace.\n" +
 			"It also warns of risks that don't block the migration, such as fencing, NetworkPolicies, and objects " +
 			"that contain the old mon addresses.\n" +
 			"For an enabled namespace, it also shows the problems that status reports. The exit code is 1 if the " +

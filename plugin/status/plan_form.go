@@ -29,6 +29,8 @@ type planItem struct {
 	Blockers        []blocker       `json:"blockers"`
 	Warnings        []advice.Text   `json:"warnings,omitempty"`
 	Addresses       resolver.Usage  `json:"addresses,omitempty"`
+	// Unchecked says what wasn't checked, so that an empty list of blockers isn't mistaken for a full pass.
+	Unchecked []string `json:"unchecked,omitempty"`
 }
 
 type methodItem struct {
@@ -54,7 +56,7 @@ func newPlanItem(p *planned, plan migration.Plan, blockers []blocker) planItem {
 		Method: plan.Method.Name, EstimateSeconds: int64(plan.Method.Estimate.Seconds()),
 		OSDMethod: plan.OSDs.Name, OSDsDownAtOnce: plan.OSDs.AtOnce,
 		Daemons: []plannedDaemon{}, Blockers: append([]blocker{}, blockers...), Warnings: p.warnings,
-		Methods: []methodItem{}, Addresses: p.usage,
+		Methods: []methodItem{}, Addresses: p.usage, Unchecked: p.unread,
 	}
 	if plan.Next.Daemon.ID != "" {
 		item.NextDaemon = plan.Next.Daemon.Name()

@@ -42,17 +42,45 @@ func tryPods(ctx context.Context, c client.Client, in method.Input) (blockers []
 		case !isDenied, strings.Contains(denial.Message, "is forbidden: User "):
 			return blockers, fmt.Errorf("create the pod of %s as a dry run: %w", daemon, err)
 		case strings.Contains(denial.Message, "exceeded quota"):
-			// The old pod frees its share first.
+			blockers = append(blockers, overdrawnQuota(daemon, denial)...)
+		case strings.Contains(denial.Message, "failed quota"):
+			blockers = append(blockers, rejectedPod(daemon, denial,
+				advice.Say("Set these resources in the CephCluster, or give them defaults with a LimitRange.")))
 		default:
-			blockers = append(blockers, blocker{
-				Code: reason.PodRejected, Daemon: daemon.Name(),
-				Message: fmt.Sprintf("%s would stay down after its restart, because the API server rejects its pod: %s",
-					daemon, denial.Message),
-				Remedy: advice.Say("Change that policy, or exempt namespace %s from it.", daemon.Namespace),
-			})
+			blockers = append(blockers, rejectedPod(daemon, denial,
+				advice.Say("Change that policy, or exempt namespace %s from it.", daemon.Namespace)))
 		}
 	}
 	return blockers, nil
+}
+
+func rejectedPod(daemon rook.Daemon, denial *inventory.Denial, remedy advice.Text) blocker {
+	return blocker{
+		Code: reason.PodRejected, Daemon: daemon.Name(), Remedy: remedy,
+		Message: fmt.Sprintf("%s would stay down after its restart, because the API server rejects its pod: %s",
+			daemon, denial.Message),
+	}
+}
+
+// overdrawnQuota returns a blocker if a quota has been lowered below what is in use. A quota that is merely full has
+// room for the new pod, because the old one frees its share first.
+func overdrawnQuota(daemon rook.Daemon, denial *inventory.Denial) []blocker {
+	var overdrawn []inventory.Limit
+	for _, l := range denial.ExceededLimits() {
+		if l.Used.Cmp(l.Hard) > 0 {
+			l.Requested.Set(0)
+			overdrawn = append(overdrawn, l)
+		}
+	}
+	if len(overdrawn) == 0 {
+		return nil
+	}
+	return []blocker{{
+		Code: reason.PodRejected, Daemon: daemon.Name(),
+		Message: fmt.Sprintf("%s would stay down after its restart, because the namespace already uses more than "+
+			"ResourceQuota %s allows.", daemon, overdrawn[0].Quota),
+		Remedy: advice.Say("%s.", inventory.Raise(overdrawn...)),
+	}}
 }
 
 // restartedByName returns the daemons that the migration restarts, by the names of their Deployments.

@@ -105,3 +105,12 @@ func patchMark(ctx context.Context, writer client.Client, osd rook.Daemon, asked
 	}
 	return nil
 }
+
+// TryWrites tries to restart the OSD on its own, as happens to the first one, and to mark it.
+func (m Method) TryWrites(ctx context.Context, api client.Client, in method.Input, osd inventory.Daemon) []error {
+	errs := m.Method.TryWrites(ctx, api, in, osd)
+	if whyRookDoesNotAsk(in) != "" {
+		return errs
+	}
+	return append(errs, patchMark(ctx, api, osd.Daemon, inventory.NextUpdateRequest().String(), nil))
+}

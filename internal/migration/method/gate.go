@@ -39,18 +39,18 @@ const (
 // which an admin protects a Deployment, and check that the new pod can be scheduled.
 var gates = map[Exception][]Precondition{
 	NoException: slices.Concat(
-		Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped), ClusterHealthy),
+		Transient(DeploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped), ClusterHealthy),
 	Replacement: slices.Concat(
-		Transient(deploymentSkipped, CannotStartOnItsNode, InvalidSetting, ReconcileSkipped), ClusterHealthy),
-	MonRepair: Transient(deploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped, ClusterNotReady, StatusOld),
+		Transient(DeploymentSkipped, CannotStartOnItsNode, InvalidSetting, ReconcileSkipped), ClusterHealthy),
+	MonRepair: Transient(DeploymentSkipped, CannotStart, InvalidSetting, ReconcileSkipped, ClusterNotReady, StatusOld),
 	OSDRepair: Transient(
-		deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, ClusterNotReady, StatusOld, RedundancyAtRisk),
+		DeploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, ClusterNotReady, StatusOld, RedundancyAtRisk),
 	CutOff: Transient(
-		deploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, StatusOld, RedundancyAtRisk),
-	MoveUnderWay: Transient(deploymentSkipped, CannotStart),
-	NotServing:   Transient(deploymentSkipped, CannotStart, clusterSkipped),
+		DeploymentSkipped, CannotStart, InvalidSetting, clusterSkipped, StatusOld, RedundancyAtRisk),
+	MoveUnderWay: Transient(DeploymentSkipped, CannotStart),
+	NotServing:   Transient(DeploymentSkipped, CannotStart, clusterSkipped),
 	RevertOSD: Transient(
-		deploymentSkipped, CannotStart, BlockedBySettings, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
+		DeploymentSkipped, CannotStart, BlockedBySettings, clusterSkipped, StatusOld, healthError, RedundancyAtRisk),
 }
 
 // Gate returns why the step must not stop or restart its daemon now, and whether there is such a reason. It is the last
@@ -84,8 +84,8 @@ func healthError(in Input, _ inventory.Daemon) reason.Reason {
 	return ReasonIf(in.Health.Status == rook.HealthError, reason.CephUnhealthy, rook.HealthError)
 }
 
-// deploymentSkipped blocks a step while the daemon's own Deployment has Rook's do-not-reconcile label.
-func deploymentSkipped(_ Input, d inventory.Daemon) reason.Reason {
+// DeploymentSkipped blocks a step while the daemon's own Deployment has Rook's do-not-reconcile label.
+func DeploymentSkipped(_ Input, d inventory.Daemon) reason.Reason {
 	return ReasonIf(d.Rollout.Skipped, reason.ReconcileSkipped, "the label is on %s", d.Daemon.Name())
 }
 

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/network/reach"
@@ -17,7 +19,7 @@ import (
 )
 
 // Interface is a migration method: one way of bringing a daemon to its target address. All of its functions except
-// DryRun and Execute are pure.
+// DryRun, TryWrites and Execute are pure.
 type Interface interface {
 	// SupportsType reports whether the method can migrate daemons of the given type.
 	SupportsType(kind rook.Type) bool
@@ -50,6 +52,9 @@ type Interface interface {
 	Summary(in Input, daemons int) Summary
 	// DryRun returns the error with which a step that restarts a daemon would fail, without changing the daemon.
 	DryRun(ctx context.Context, w Writer, in Input, step Step) error
+	// TryWrites sends the writes with which the method would migrate the daemon, and returns their results. api must
+	// only send dry runs.
+	TryWrites(ctx context.Context, api client.Client, in Input, d inventory.Daemon) []error
 	// Execute performs the writes of a step.
 	Execute(ctx context.Context, w Writer, in Input, step Step) error
 }

@@ -3,6 +3,7 @@ package method
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
@@ -167,13 +168,31 @@ func OutsideNetwork(in Input, d inventory.Daemon) reason.Reason {
 		"public_network is %s", rook.Quote(in.Cluster.PublicNetwork))
 }
 
-// ReconcileSkipped blocks the whole cluster while the CephCluster or a mon has Rook's do-not-reconcile label. The label
-// on a single mon's Deployment disables the failover of all mons.
-func ReconcileSkipped(in Input, _ inventory.Daemon) reason.Reason {
+// RookSkipsCluster blocks a step while something other than the do-not-reconcile label keeps Rook from reconciling.
+// Rook then doesn't publish new addresses, and doesn't replace a failed mon once its operator has restarted.
+func RookSkipsCluster(in Input, _ inventory.Daemon) reason.Reason {
+	causes := in.Cluster.RookSkips
+	return ReasonIf(len(causes) > 0, reason.RookSkipsCluster, "%s", strings.Join(causes, "; "))
+}
+
+// OtherDaemonSkipped keeps a mon at a working address while an OSD, MDS or mgr has Rook's do-not-reconcile label. That
+// daemon must not be restarted, so it could be left with only the old mon addresses. An OSD whose disk Rook is
+// replacing has the label too, but gets a new pod anyway.
+func OtherDaemonSkipped(in Input, mon inventory.Daemon) reason.Reason {
+	isSkipped := func(d inventory.Daemon) bool {
+		return d.Daemon.Type != rook.Mon && d.Rollout.Skipped && !d.Rollout.Replaced && !mon.HasDrifted()
+	}
+	return ReasonListing(slices.Concat(in.Daemons, in.AtPodIPs), reason.ReconcileSkipped, "the label is on ", isSkipped)
+}
+
+// ReconcileSkipped blocks the whole cluster while the CephCluster or a mon has Rook's do-not-reconcile label, or while
+// RookSkipsCluster does. The label on a single mon's Deployment disables the failover of all mons.
+func ReconcileSkipped(in Input, d inventory.Daemon) reason.Reason {
 	if in.Failover.Skipped {
 		return reason.Reason{Code: reason.ReconcileSkipped, Detail: "the label is on the CephCluster"}
 	}
-	return ReasonListing(in.Mons(), reason.ReconcileSkipped, "the label is on ", func(mon inventory.Daemon) bool {
+	onMons := ReasonListing(in.Mons(), reason.ReconcileSkipped, "the label is on ", func(mon inventory.Daemon) bool {
 		return mon.Rollout.Skipped
 	})
+	return cmp.Or(onMons, RookSkipsCluster(in, d))
 }

@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
@@ -17,6 +18,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/monlist"
+	"github.com/rook-clusterset/rook-clusterset/internal/rook"
 )
 
 // The actions of a move, in addition to those of package method.
@@ -263,5 +265,25 @@ func publishNotReadyAddress(
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"publishNotReadyAddresses":true}}`))
 	if err := w.Client.Patch(ctx, service, patch, client.FieldOwner(v1alpha1.Manager)); err != nil {
 		w.Log.Error(err, "Failed to set publishNotReadyAddresses", "namespace", in.Namespace, "service", service.Name)
+	}
+}
+
+// TryWrites tries to create a MonMove, to update Rook's mon endpoints, and to annotate the mon's Deployment.
+func (Method) TryWrites(ctx context.Context, api client.Client, in method.Input, mon inventory.Daemon) []error {
+	move := inventory.Move{
+		Mon: mon.Daemon.ID, From: mon.Address, To: in.TargetOf(mon).IP, Since: in.Timestamp(),
+		DeploymentUID: mon.Rollout.UID,
+	}
+	_, moveErr := createMove(ctx, api, method.Step{Daemon: mon.Daemon, Data: move})
+	endpoints := &corev1.ConfigMap{Namespace: in.Namespace, Name: rook.MonEndpointsName}
+	listErr := retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		if err := api.Get(ctx, client.ObjectKeyFromObject(endpoints), endpoints); err != nil {
+			return err
+		}
+		return api.Update(ctx, endpoints, client.FieldOwner(v1alpha1.Manager))
+	})
+	return []error{
+		client.IgnoreAlreadyExists(moveErr), inventory.DeniedWrite("ConfigMap", endpoints.Name, listErr),
+		method.TryAnnotation(ctx, api, in, mon),
 	}
 }

@@ -24,13 +24,13 @@ var (
 	// untilRestart has to keep passing from the creation of the MonMove until the mon's Deployment is changed.
 	untilRestart = method.Transient(
 		method.BlockedBySettings, moveImpossible, noTarget, noQuorum, rookIsBusy, othersOutOfQuorum, othersSettling,
-		othersUnchecked, newAddressUnreachable, nodeAway, unhealthyWithoutRepair)
+		othersUnchecked, newAddressUnreachable, nodeAway, unhealthyWithoutRepair, method.ReconcileSkipped)
 
 	// beforeAnyMove is the part that repairs and ordinary moves have in common.
 	beforeAnyMove = slices.Concat(
 		method.Lasting(method.BlockedBySettings, moveImpossible, method.OutsideNetwork, previousMoveFailed),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStart),
-		method.Lasting(noTarget),
+		method.Lasting(noTarget, method.RookSkipsCluster),
 		method.Transient(method.ReconcileSkipped),
 		method.Lasting(noQuorum),
 		method.Transient(method.FailoverRunning, rookIsBusy, method.StatusOld, othersOutOfQuorum, method.Settling),
@@ -39,7 +39,8 @@ var (
 	// beforeRepair has to pass before a mon that has lost its address is moved. It doesn't wait for healthy data,
 	// because the OSDs can be suffering from the same cause.
 	beforeRepair = slices.Concat(beforeAnyMove, method.Lasting(newAddressUnreachable))
-	beforeMove   = slices.Concat(method.Lasting(method.BlockedBySettings, method.FixedMonHost), beforeAnyMove,
+	beforeMove   = slices.Concat(
+		method.Lasting(method.BlockedBySettings, method.FixedMonHost, method.OtherDaemonSkipped), beforeAnyMove,
 		method.Transient(method.MonCountDiffers, method.OSDUnreachable, method.CephUnhealthy, method.Unavailable),
 		method.Lasting(newAddressUnreachable))
 )

@@ -18,7 +18,7 @@ var (
 	beforeStop = slices.Concat(
 		method.Lasting(
 			method.BlockedBySettings, noFailover, noNewGlobalIP, method.OutsideNetwork, failedBefore, timeoutTooShort,
-			method.FixedMonHost, closesMsgr1),
+			method.FixedMonHost, closesMsgr1, method.RookSkipsCluster, method.OtherDaemonSkipped),
 		method.PerDaemon(method.DaemonBlocked, method.CannotStartOnItsNode),
 		method.Lasting(otherMonCannotRestart),
 		method.Transient(method.ReconcileSkipped),

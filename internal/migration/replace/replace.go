@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -149,4 +150,15 @@ func (m Method) Execute(ctx context.Context, w method.Writer, in method.Input, s
 	default:
 	}
 	return w.Execute(ctx, in, step)
+}
+
+// TryWrites tries to stop the mon, and to evict its pod.
+func (Method) TryWrites(ctx context.Context, api client.Client, in method.Input, mon inventory.Daemon) []error {
+	errs := []error{method.TryStop(ctx, api, mon)}
+	isOwn := func(pod inventory.Pod) bool { return pod.Deployment == mon.Daemon.Name() }
+	// During a step, our own budget and Rook's both cover the pod, and the API server refuses to choose between them.
+	if i := slices.IndexFunc(in.Pods, isOwn); i >= 0 && !in.Cluster.Paused() {
+		errs = append(errs, method.TryEviction(ctx, api, in.Namespace, in.Pods[i]))
+	}
+	return errs
 }

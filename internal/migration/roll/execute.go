@@ -3,6 +3,8 @@ package roll
 import (
 	"context"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/rook-clusterset/rook-clusterset/internal/migration/method"
 	"github.com/rook-clusterset/rook-clusterset/internal/model/inventory"
 )
@@ -18,4 +20,9 @@ func storeConfirmed(ctx context.Context, w method.Writer, daemons []inventory.Da
 		}
 	}
 	return nil
+}
+
+// TryWrites tries to annotate the daemon's Deployment.
+func (Method) TryWrites(ctx context.Context, api client.Client, in method.Input, d inventory.Daemon) []error {
+	return []error{method.TryAnnotation(ctx, api, in, d)}
 }

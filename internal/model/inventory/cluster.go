@@ -56,6 +56,9 @@ type Cluster struct {
 	Deleting bool
 	// PausedSince is when a migration paused Rook's full reconciles. It is zero if they aren't paused.
 	PausedSince time.Time
+	// RookSkips has the causes for which Rook doesn't reconcile the cluster, apart from rook.SkipReconcileLabel. It is
+	// only complete in a Snapshot.
+	RookSkips []string
 	// RookVersion comes from rook.RookVersionLabel on the Deployments, because the CephCluster doesn't contain it.
 	RookVersion string
 	// OperatorNamespace is where the settings of Rook's operator were looked for, or empty.
@@ -92,6 +95,7 @@ func ReadCluster(u *unstructured.Unstructured) Cluster {
 		Phase:       stringAt("status", "phase"),
 		MonCount:    int(count),
 		Deleting:    u.GetDeletionTimestamp() != nil,
+		RookSkips:   rook.ReadSkips(u),
 	}
 	// Rook doesn't export a mon on the host network.
 	exportsMons := c.NativeMultiCluster && c.HostNetwork == ""

@@ -26,6 +26,8 @@ type Denial struct {
 	// Since is when this write was first denied, and Last is when it was most recently denied.
 	Since time.Time
 	Last  time.Time
+	// Demand is what the whole namespace still needs, or nil if that is unknown. It isn't stored.
+	Demand Demand
 }
 
 // maxDenial is the maximum length of Message in bytes. It leaves room for the remedy in an event.
@@ -69,7 +71,15 @@ func (d *Denial) Action() string { return "Write" + d.Kind }
 // Remedy returns what an admin can do about the denial, as a sentence without the final period.
 func (d *Denial) Remedy(namespace string) string {
 	// The message is the only place where the API server says what has denied a request.
-	switch {
+	switch limits := d.ExceededLimits(); {
+	case len(limits) > 0:
+		return d.quotaRemedy(limits)
+	case strings.Contains(d.Message, "exceeded quota: "):
+		return "Raise the limits of that ResourceQuota"
+	case strings.Contains(d.Message, "status unknown for quota"):
+		return "Check that kube-controller-manager is running, because it hasn't counted the usage of that quota yet"
+	case strings.Contains(d.Message, "failed calling webhook"):
+		return "Repair that webhook, because the API server denies the write for as long as it can't call it"
 	case strings.Contains(d.Message, "is forbidden: User "):
 		return strings.TrimSuffix(reason.NoRights.Remedy(namespace, "").Words, ".")
 	case d.isByPolicy("services"):

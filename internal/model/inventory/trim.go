@@ -27,6 +27,8 @@ var ClusterFields = [][]string{
 	{"spec", "network", "multiClusterService", "clusterID"},
 	{"spec", "external", "enable"},
 	{"spec", "mon", "count"},
+	{"spec", "cleanupPolicy", "confirmation"},
+	{"spec", "dataDirHostPath"},
 	{"status", "version", "version"},
 	{"status", "phase"},
 }

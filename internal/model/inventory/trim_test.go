@@ -153,6 +153,7 @@ func TestCacheKeepsOnlyTheFieldsOfAServiceThatAreRead(t *testing.T) {
 func TestTrimmedCephClusterGivesTheSameFacts(t *testing.T) {
 	full := &unstructured.Unstructured{Object: map[string]any{
 		"spec": map[string]any{
+			"cleanupPolicy": map[string]any{"confirmation": "yes-really-destroy-data"}, "dataDirHostPath": "/rook",
 			"external": map[string]any{"enable": true},
 			"mon":      map[string]any{"count": int64(5)},
 			"network": map[string]any{

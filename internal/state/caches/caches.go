@@ -146,6 +146,7 @@ func keepCluster(cluster *unstructured.Unstructured) *unstructured.Unstructured 
 	kept.SetLabels(ownLabels)
 	kept.SetAnnotations(ownAnnotations)
 	kube.CopyField(kept, cluster, "metadata", "labels", rook.SkipReconcileLabel)
+	kube.CopyField(kept, cluster, "metadata", "labels", rook.IgnoreUpdatesLabel)
 	return kept
 }
 

@@ -158,12 +158,7 @@ func (k *Keeper) write(ctx context.Context, cluster inventory.Cluster, change st
 // deletes it again, because Rook reacts to the deletion of such an object.
 func (k *Keeper) RequestReconcile(ctx context.Context, cluster inventory.Cluster) error {
 	key := cluster.Namespace + "/" + v1alpha1.ReloadName
-	signal := &corev1.ConfigMap{
-		Namespace:       cluster.Namespace,
-		Name:            v1alpha1.ReloadName,
-		Labels:          v1alpha1.ManagedLabels(),
-		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
-	}
+	signal := NewReloadSignal(cluster)
 	// The ConfigMap already exists if a previous leader stopped between the two writes.
 	if err := k.writer.Create(ctx, signal,
 		client.FieldOwner(v1alpha1.Manager)); client.IgnoreAlreadyExists(err) != nil {
@@ -173,4 +168,14 @@ func (k *Keeper) RequestReconcile(ctx context.Context, cluster inventory.Cluster
 		return fmt.Errorf("delete ConfigMap %s: %w", key, inventory.DeniedWrite("ConfigMap", v1alpha1.ReloadName, err))
 	}
 	return nil
+}
+
+// NewReloadSignal returns the ConfigMap whose deletion makes Rook reconcile the cluster.
+func NewReloadSignal(cluster inventory.Cluster) *corev1.ConfigMap {
+	return &corev1.ConfigMap{
+		Namespace:       cluster.Namespace,
+		Name:            v1alpha1.ReloadName,
+		Labels:          v1alpha1.ManagedLabels(),
+		OwnerReferences: []metav1.OwnerReference{inventory.ControlledBy(cluster)},
+	}
 }

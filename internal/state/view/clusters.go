@@ -66,18 +66,26 @@ func (v *View) LatestCluster(ctx context.Context, namespace string) (*inventory.
 // oldestCluster returns the oldest CephCluster in the namespace, or nil. That is the one that Rook manages, because
 // Rook rejects any further CephCluster in the same namespace.
 func oldestCluster(ctx context.Context, reader kube.Reader, namespace string) (*unstructured.Unstructured, error) {
+	oldest, _, err := clustersByAge(ctx, reader, namespace)
+	return oldest, err
+}
+
+// clustersByAge is like oldestCluster, and also returns the other CephClusters in the namespace.
+func clustersByAge(
+	ctx context.Context, reader kube.Reader, namespace string,
+) (oldest *unstructured.Unstructured, others []unstructured.Unstructured, err error) {
 	found, err := reader.List(ctx, kube.CephCluster, client.InNamespace(namespace))
 	if err != nil {
-		return nil, kube.Failed(err, "look for the CephCluster of %s", namespace)
+		return nil, nil, kube.Failed(err, "look for the CephCluster of %s", namespace)
 	}
 	if len(found) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
-	oldest := slices.MinFunc(found, func(a, b unstructured.Unstructured) int {
+	found = slices.SortedFunc(slices.Values(found), func(a, b unstructured.Unstructured) int {
 		byAge := a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
 		return cmp.Or(byAge, strings.Compare(a.GetName(), b.GetName()))
 	})
-	return &oldest, nil
+	return &found[0], found[1:], nil
 }
 
 // readCluster converts a CephCluster object. It adds the provider's properties and Rook's version, which it takes from

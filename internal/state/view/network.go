@@ -57,6 +57,7 @@ func (v *View) addSettings(
 		}
 	}
 	cluster.Add(s)
+	cluster.RookSkips = append(cluster.RookSkips, s.Skips(cluster.Namespace)...)
 	cluster.MonTimeout = s.OfOperator(rook.MonTimeoutSetting)
 	cluster.MonInterval = s.OfOperator(rook.MonIntervalSetting)
 	if cluster.NetworkProblem().Code == "" && !cluster.RookTooOld() {

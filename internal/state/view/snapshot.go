@@ -59,7 +59,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
-	cluster, err := oldestCluster(ctx, v.kinds, namespace)
+	cluster, duplicates, err := clustersByAge(ctx, v.kinds, namespace)
 	if err != nil {
 		return inventory.Snapshot{}, err
 	}
@@ -73,6 +73,7 @@ func (v *View) Snapshot(ctx context.Context, namespace string) (inventory.Snapsh
 		if err := v.addSettings(ctx, s.Cluster, provider, services, deployments); err != nil {
 			return inventory.Snapshot{}, err
 		}
+		s.Cluster.RookSkips = append(s.Cluster.RookSkips, rook.SkipsOfDuplicates(duplicates)...)
 		s.Health = rook.ReadHealth(cluster)
 		s.Failover = inventory.ReadFailover(cluster).WithOperator(s.Cluster.MonTimeout, s.Cluster.MonInterval)
 		s.OSDUpdates = rook.ReadOSDUpdates(cluster)
