@@ -20,7 +20,7 @@ var inNetworkNamespace = flag.Bool("in-network-namespace", false,
 	"the process has a new network namespace, in which the leader can connect to the mons")
 
 // withNetwork is the stage of the scenarios in which the leader connects to the mons. They mostly wait.
-var withNetwork = &stage{options: networkOptions, namespaces: 16, slots: semaphore.NewWeighted(networkSlots)}
+var withNetwork = &stage{options: networkOptions, namespaces: 17, slots: semaphore.NewWeighted(networkSlots)}
 
 const (
 	networkSlots = 6
@@ -46,6 +46,7 @@ func TestWithNetwork(t *testing.T) {
 	managerFlags = append(managerFlags, "--migrate-spread="+secretDelay.String())
 	withNetwork.endWith(t)
 	t.Run("there and back", monsMoveThereAndBack)
+	t.Run("plan", planTriesAMove)
 	t.Run("interruptions", movesSurviveInterruptions)
 	t.Run("faults", movesSurviveFaults)
 	t.Run("no container", podWithoutContainerHasNotMoved)

@@ -122,6 +122,20 @@ func TestPlanTriesTheWritesOfTheManager(t *testing.T) {
 	})
 }
 
+func planTriesAMove(t *testing.T) {
+	c := newClusterToMove(t)
+	c.plan()
+	before := c.templates()
+	said, err := c.World.Run(t.Context(), "plan", "-n", c.Namespace)
+	require.NoError(t, err)
+	require.NotContains(t, said.Err, "tried")
+	require.Equal(t, before, c.templates())
+
+	message, allow := c.deny("monmoves", "false")
+	defer allow()
+	require.Contains(t, c.blockedPlan(), message)
+}
+
 func TestMigrationWaitsWhileTheCleanupPolicyIsSet(t *testing.T) {
 	c := shared.newNamespace(t, 1, false)
 	c.createClusterWithoutGlobalIPs()

@@ -55,8 +55,9 @@ var ofOthers = map[string]string{
 apiVersion: ceph.rook.io/v1
 kind: CephCluster
 metadata: {name: c, namespace: ns, uid: u, resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z",
-  labels: {a: b, ceph.rook.io/do-not-reconcile: "true"}, annotations: {a: b}}
+  labels: {a: b, ceph.rook.io/do-not-reconcile: "true", do_not_reconcile: "true"}, annotations: {a: b}}
 spec: {dataDirHostPath: /var/lib/rook, mon: {count: 3, allowMultiplePerNode: false},
+  cleanupPolicy: {confirmation: yes-really-destroy-data, allowUninstallWithVolumes: false},
   healthCheck: {daemonHealth: {mon: {timeout: 20m}, osd: {interval: 60s}}},
   network: {provider: host, ipFamily: IPv4, connections: {requireMsgr2: true}}, external: {enable: false},
   cephConfig: {global: {cluster_network: n, debug_ms: "1"}, mds: {cluster_network: n}},
@@ -130,7 +131,8 @@ func TestCachesKeepOnlyTheFieldsOfCustomResourcesThatAreRead(t *testing.T) {
 		"CephCluster": {
 			"metadata.creationTimestamp", "metadata.labels.ceph.rook.io/do-not-reconcile",
 			"spec.annotations.osd.k8s.v1.cni.cncf.io/networks", "spec.cephConfig.global.cluster_network",
-			"spec.external.enable",
+			"spec.external.enable", "spec.cleanupPolicy.confirmation", "spec.dataDirHostPath",
+			"metadata.labels.do_not_reconcile",
 			"spec.healthCheck.daemonHealth.mon.timeout", "spec.mon.count", "spec.network.connections.requireMsgr2",
 			"spec.network.ipFamily", "spec.network.provider", "status.ceph.details.MON_DOWN.severity",
 			"status.ceph.health",
