@@ -786,6 +786,19 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [list]
+  - apiGroups: [""]
+    resources: [podtemplates, replicationcontrollers]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [daemonsets, replicasets, statefulsets]
+    verbs: [list]
+  - apiGroups: [batch]
+    resources: [cronjobs, jobs]
+    verbs: [list]
+  # Whether the quotas have room for the Services of all daemons.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   # Whether a pool has no redundancy, or is mirrored.
   - apiGroups: [ceph.rook.io]
     resources: [cephblockpools, cephfilesystems, cephobjectstores]
@@ -1867,6 +1880,45 @@ spec:
       reason: Forbidden
       message: another client has set the label ceph.rook.io/do-not-reconcile, so rook-clusterset may not change it
 ---
+# Rook's design document turns global IPs on with spec.network.multiClusterService, but rook-clusterset skips such a CephCluster. This policy
+# only warns, because a takeover and the switch back to Rook's mode both pass through this state.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-multi-cluster-service
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    objectSelector: {}
+    namespaceSelector:
+      matchExpressions:
+        - key: rook-clusterset.io/enabled
+          operator: In
+          values: ["true"]
+        - key: kubernetes.io/metadata.name
+          operator: In
+          values: ["rook-ceph"]
+    resourceRules:
+      - apiGroups: [ceph.rook.io]
+        apiVersions: [v1]
+        resources: [cephclusters]
+        operations: [CREATE, UPDATE]
+        scope: Namespaced
+  validations:
+    # The request doesn't show whether Ceph runs, because a CephCluster can be restored next to its daemons. So the message covers both cases.
+    - expression: dyn(object).?spec.?network.?multiClusterService.?enabled.orValue(false) != true
+      reason: Forbidden
+      message: >-
+        rook-clusterset doesn't give this CephCluster global IPs while spec.network.multiClusterService.enabled is true.
+        If the cluster has no mons yet, set the field to false.
+        If Ceph already runs, changing the field restarts each OSD, so keep the namespace enabled and follow the steps for a takeover,
+        or those for switching back to Rook's mode:
+        https://github.com/rook-clusterset/rook-clusterset/blob/main/docs/set-up/submariner.md#take-over-from-rooks-multiclusterservice
+---
 # A wrong key would be ignored, and its default can be the opposite of what the admin means. So this policy denies the whole write. It only
 # checks keys that change, so that a namespace with an older mistake can still be repaired and deleted. The leader reports such a mistake.
 # It also denies the removal of a setting that daemons depend on, because Flux removes every key that isn't in Git.
@@ -2212,6 +2264,17 @@ metadata:
 spec:
   policyName: rook-clusterset-migration
   validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-multi-cluster-service
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-multi-cluster-service
+  validationActions: [Warn]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
