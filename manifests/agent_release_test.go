@@ -17,9 +17,9 @@ import (
 
 // anyFields returns a CRD that accepts all objects of its kind.
 func anyFields(group, kind, plural string) *apiextensionsv1.CustomResourceDefinition {
-	crd := serviceExportKind()
+	crd := schemaless(group, kind)
 	crd.Name, crd.Annotations = plural+"."+group, nil
-	crd.Spec.Group, crd.Spec.Versions[0].Name = group, "v1"
+	crd.Spec.Versions[0].Name = "v1"
 	crd.Spec.Names = apiextensionsv1.CustomResourceDefinitionNames{Kind: kind, Plural: plural}
 	return crd
 }

@@ -81,11 +81,12 @@ func apiServer(t *testing.T) (*rest.Config, client.Client) {
 			"rook-ceph": {v1alpha1.EnabledLabel: "true", v1alpha1.CephFSLabel: "true"},
 			"off":       {v1alpha1.EnabledLabel: "false"},
 			"dropped":   enabled, "to-disable": enabled, "unnamed": nil,
-			"guarded-until-deleted": enabled, "guarded-until-disabled": enabled,
+			"guarded-until-deleted": enabled, "guarded-until-disabled": enabled, "with-range": enabled,
 		} {
 			require.NoError(t, admin.Create(t.Context(), &corev1.Namespace{ObjectMeta: named("", name, labels)}))
 		}
-		require.NoError(t, admin.Create(t.Context(), serviceExportKind()))
+		require.NoError(t, admin.Create(t.Context(), schemaless("multicluster.x-k8s.io", "ServiceExport")))
+		require.NoError(t, admin.Create(t.Context(), schemaless("submariner.io", "GlobalIngressIP")))
 		for _, object := range installed(t) {
 			switch o := object.(type) {
 			case *admissionregistrationv1.MutatingWebhookConfiguration:
@@ -138,7 +139,7 @@ func emptyNamespaces(t *testing.T, admin client.Client) {
 		for _, kind := range []client.Object{
 			&appsv1.Deployment{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{},
 			&discoveryv1.EndpointSlice{},
-			serviceExport(metav1.ObjectMeta{}), newAddresses("", ""),
+			serviceExport(metav1.ObjectMeta{}), ingressIP(metav1.ObjectMeta{}), newAddresses("", ""),
 		} {
 			require.NoError(t,
 				admin.DeleteAllOf(context.WithoutCancel(t.Context()), kind, client.InNamespace(namespace)))
@@ -163,6 +164,10 @@ func requests(namespace string) []request {
 	return []request{
 		{"a Deployment of a mon", deployment(named(namespace, "rook-ceph-mon-a", app(rook.MonApp))), "deployments"},
 		{"a Deployment of an OSD", deployment(named(namespace, "rook-ceph-osd-0", app(rook.OSDApp))), "deployments"},
+		{"a mon in maintenance", deployment(named(namespace, "rook-ceph-mon-a-maintenance", app(rook.MonApp))), ""},
+		{"an OSD in maintenance", deployment(named(namespace, "rook-ceph-osd-0-maintenance", app(rook.OSDApp))), ""},
+		{"a mon in debug mode", deployment(named(namespace, "rook-ceph-mon-a-debug", app(rook.MonApp))), ""},
+		{"a mon named debug", deployment(named(namespace, "rook-ceph-mon-debug", app(rook.MonApp))), "deployments"},
 		{"a Deployment of an MDS", deployment(named(namespace, "rook-ceph-mds-a-a", app(rook.MDS.App()))), ""},
 		{"a Deployment of the manager", deployment(named(namespace, "rook-ceph-mgr-a", app("rook-ceph-mgr"))), ""},
 		{"a Deployment without labels", deployment(named(namespace, "rook-ceph-mon-b", nil)), ""},
@@ -214,19 +219,17 @@ func deployment(meta metav1.ObjectMeta) *appsv1.Deployment {
 	}}
 }
 
-// serviceExportKind returns the CRD of ServiceExports, without a schema.
-func serviceExportKind() *apiextensionsv1.CustomResourceDefinition {
+// schemaless returns a CRD without a schema.
+func schemaless(group, kind string) *apiextensionsv1.CustomResourceDefinition {
+	plural := strings.ToLower(kind) + "s"
 	return &apiextensionsv1.CustomResourceDefinition{
-		Name: "serviceexports.multicluster.x-k8s.io", Annotations: map[string]string{
+		Name: plural + "." + group, Annotations: map[string]string{
 			apiextensionsv1.KubeAPIApprovedAnnotation: "unapproved, a test",
 		},
 		Spec: apiextensionsv1.CustomResourceDefinitionSpec{
-			Group: "multicluster.x-k8s.io",
+			Group: group,
 			Scope: apiextensionsv1.NamespaceScoped,
-			Names: apiextensionsv1.CustomResourceDefinitionNames{
-				Plural: "serviceexports", Singular: "serviceexport", Kind: "ServiceExport",
-				ListKind: "ServiceExportList",
-			},
+			Names: apiextensionsv1.CustomResourceDefinitionNames{Plural: plural, Kind: kind},
 			Versions: []apiextensionsv1.CustomResourceDefinitionVersion{{
 				Name: "v1alpha1", Served: true, Storage: true,
 				Schema: &apiextensionsv1.CustomResourceValidation{OpenAPIV3Schema: &apiextensionsv1.JSONSchemaProps{
@@ -246,6 +249,13 @@ func serviceExport(meta metav1.ObjectMeta) *unstructured.Unstructured {
 	export.SetLabels(meta.Labels)
 	export.SetOwnerReferences(meta.OwnerReferences)
 	return export
+}
+
+func ingressIP(meta metav1.ObjectMeta) *unstructured.Unstructured {
+	object := serviceExport(meta)
+	object.SetAPIVersion("submariner.io/v1alpha1")
+	object.SetKind("GlobalIngressIP")
+	return object
 }
 
 func slice(meta metav1.ObjectMeta, family discoveryv1.AddressType) *discoveryv1.EndpointSlice {

@@ -48,7 +48,7 @@ var wanted = map[string]hookSettings{
 	"deployments.rook-clusterset.io": {
 		"/mutate-deployment", "apps", "v1", "deployments", createAndUpdate,
 		[]string{rook.MDS.App(), rook.Mgr.App(), rook.MonApp, rook.OSDApp},
-		[]string{"pod-network", "address-can-change"},
+		[]string{"pod-network", "not-maintenance", "address-can-change"},
 		fail, noneOnDryRun, 30,
 	},
 	"mon-endpoints.rook-clusterset.io": {

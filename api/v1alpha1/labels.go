@@ -38,9 +38,12 @@ const (
 	// RepairAnnotation on a daemon's Service is set by an admin, to any new value. Globalnet reacts to the update by
 	// writing its internal Service again.
 	RepairAnnotation = "rook-clusterset.io/repair"
-	// AllowDeletionAnnotation with the value "true" on a daemon's Service or ServiceExport lets you delete that object
-	// although the daemon advertises its global IP. Only admins set it.
+	// AllowDeletionAnnotation with the value "true" on a Service, ServiceExport or GlobalIngressIP lets you delete that
+	// object although a daemon advertises its global IP. Only admins set it.
 	AllowDeletionAnnotation = "rook-clusterset.io/allow-deletion"
+	// GuardLabel with the value "true" marks the webhook configuration and the policy bindings that can refuse a write
+	// of an admin or of Rook, so that one command deletes them in an emergency.
+	GuardLabel = "rook-clusterset.io/guard"
 	// AskedAnnotation on a daemon's Deployment asks the webhook to change the daemon's address. The address changes in
 	// the write that gives the annotation a new value. With the value AskedAtNextUpdate, it changes in Rook's next
 	// update of the OSD instead. Rook's updates remove the annotation.

@@ -82,10 +82,12 @@ func deleteGlobalIPs(ctx context.Context, st rig.T, c *rig.CephCluster) {
 	require.Len(st, internal.Items, 6)
 	for _, service := range internal.Items {
 		service.Finalizers = nil
+		service.Annotations = map[string]string{"rook-clusterset.io/allow-deletion": "true"}
 		require.NoError(st, c.API.Client.Update(ctx, &service))
 		require.NoError(st, c.API.Client.Delete(ctx, &service))
 	}
-	c.Kubectl(ctx, st, "annotate", "serviceexports", "--all", "rook-clusterset.io/allow-deletion=true")
+	c.Kubectl(ctx, st, "annotate", "globalingressips,serviceexports", "--all",
+		"rook-clusterset.io/allow-deletion=true")
 	// The leader creates an export again, so kubectl must not wait until they are missing.
 	rig.Need(c.API.Kubectl(ctx, nil, "-n", c.Namespace, "delete", "globalingressips,serviceexports", "--all",
 		"--wait=false"))(st)

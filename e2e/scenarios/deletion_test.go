@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/rook-clusterset/rook-clusterset/api/v1alpha1"
+	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 )
 
 // deletionDenied is a part of the message of the policy rook-clusterset-deletion.
@@ -25,30 +26,45 @@ func TestAddressesAreNotDeletedByAccident(t *testing.T) {
 	c.waitUntilReady()
 	u, kubectl := newUser(c), "kubectl -n "+c.Namespace
 
-	c.step("kubectl deletes neither a ServiceExport nor a Service", func(t *testing.T) {
+	c.step("kubectl deletes nothing that carries an address", func(t *testing.T) {
 		for name := range c.exports() {
 			c.waitUntilGuarded(name)
+			c.waitUntilGuarded(mcsstandin.InternalServiceName(name))
 		}
 		before := c.allocated()
 		require.Len(t, before, 4)
 		for _, objects := range []string{
 			"serviceexports --all", "services -l app=rook-ceph-mon", "services -l rook-clusterset.io/managed=true",
+			"services -l " + mcsstandin.ExportedServiceLabel, "globalingressips --all",
 		} {
-			out := u.run("! " + kubectl + " delete " + objects)
+			out := u.run("! " + kubectl + " delete --wait=false " + objects)
 			require.Contains(t, out, deletionDenied)
 			require.NotContains(t, out, " deleted")
 		}
+		// Rook's other Services may go.
+		out := u.run("! " + kubectl + " delete services --all --wait=false")
+		require.NotRegexp(t, `service "(submariner|rook-ceph-mon|rook-ceph-osd)-`, out)
 		require.Equal(t, before, c.allocated())
+		require.Len(t, c.internalServices(), len(before))
+		for _, service := range c.internalServices() {
+			require.Nil(t, service.DeletionTimestamp, service.Name)
+		}
 	})
 	c.step("the command in the message allows the deletion", func(t *testing.T) {
-		deletion := kubectl + " delete serviceexport rook-ceph-osd-0 --dry-run=server"
-		command := regexp.MustCompile(`first run: (.*)`).FindStringSubmatch(u.run("! " + deletion))
-		require.NotNil(t, command)
-		u.run(command[1] + "\n" + deletion)
+		for _, object := range []string{
+			"serviceexport/rook-ceph-osd-0", "globalingressip/rook-ceph-osd-0", "service/" + internalOf("osd-0"),
+			"service/rook-ceph-mon-c",
+		} {
+			deletion := kubectl + " delete --dry-run=server " + object
+			command := regexp.MustCompile(`first run: (.*)`).FindStringSubmatch(u.run("! " + deletion))
+			require.NotNil(t, command)
+			u.run(command[1] + "\n" + deletion)
+		}
 	})
 	c.step("Rook and the leader delete the objects of a replaced mon", func(*testing.T) {
 		successor := c.replaceAnyMon()
 		c.waitUntilServiceIsGone("rook-ceph-mon-a")
+		c.waitUntilServiceIsGone(internalOf("mon-a"))
 		c.waitUntil("its export is gone", func() bool { return !c.isExported("rook-ceph-mon-a") })
 		c.waitUntilGuarded("rook-ceph-mon-" + successor)
 	})
@@ -102,7 +118,7 @@ func (c *cluster) waitUntilServiceIsGone(name string) {
 	})
 }
 
-// deleteOnPurpose deletes a Service or a ServiceExport that a daemon uses.
+// deleteOnPurpose deletes an object that carries the address of a daemon.
 func (c *cluster) deleteOnPurpose(object client.Object) {
 	c.t.Helper()
 	c.patch(object, object.GetName(), map[string]any{"metadata": map[string]any{

@@ -13,6 +13,7 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/api/reason"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/mcsstandin"
 	"github.com/rook-clusterset/rook-clusterset/e2e/support/world"
+	"github.com/rook-clusterset/rook-clusterset/internal/kube"
 	"github.com/rook-clusterset/rook-clusterset/plugin/check"
 )
 
@@ -62,7 +63,8 @@ func breakAndRepairObjects(t *testing.T, w *world.World, g globalnet) {
 			u.run("kubectl -n rook-ceph patch service " + internalOf(daemon) + " --type=merge -p '" + change + "'")
 		}
 		patch("mon-a", `{"metadata": {"finalizers": null}}`)
-		u.run("kubectl -n rook-ceph delete service --wait=false " + internalOf("mon-a") + " " + internalOf("mon-b"))
+		c.deleteOnPurpose(&corev1.Service{Namespace: c.Namespace, Name: internalOf("mon-a")})
+		c.deleteOnPurpose(&corev1.Service{Namespace: c.Namespace, Name: internalOf("mon-b")})
 		patch("osd-0", `{"spec": {"externalIPs": ["242.0.9.9"]}}`)
 		patch("osd-1", `{"spec": {"selector": {"app": "other"}}}`)
 		patch("osd-2", `{"spec": {"ports": [{"name": "other", "port": 80}]}}`)
@@ -85,7 +87,7 @@ func breakAndRepairObjects(t *testing.T, w *world.World, g globalnet) {
 		isRepaired(t)
 	})
 	c.step("Globalnet doesn't replace a deleted GlobalIngressIP, which is reported", func(*testing.T) {
-		newUser(c).run("kubectl -n rook-ceph delete globalingressip rook-ceph-mon-c")
+		c.deleteOnPurpose(kube.Named(mcsstandin.GlobalIngressIPKind, c.Namespace, "rook-ceph-mon-c"))
 		c.waitUntil("Globalnet has deleted its Service", func() bool {
 			return len(c.internalServices()) == len(advertised)-1
 		})

@@ -239,7 +239,8 @@ func (c *cluster) deleteExports() {
 func (c *cluster) deleteObjectsOfGlobalnet() {
 	c.t.Helper()
 	c.deleteInternalServices()
-	newUser(c).run("kubectl -n " + c.Namespace + " delete globalingressips --all --wait=false")
+	newUser(c).run(fmt.Sprintf(`kubectl -n %[1]s annotate globalingressips --all rook-clusterset.io/allow-deletion=true
+		kubectl -n %[1]s delete globalingressips --all --wait=false`, c.Namespace))
 	c.deleteExports()
 }
 
@@ -255,7 +256,7 @@ func (c *cluster) deleteInternalServices() {
 	c.t.Helper()
 	for _, service := range c.internalServices() {
 		c.patch(&corev1.Service{}, service.Name, map[string]any{"metadata": map[string]any{"finalizers": nil}})
-		require.NoError(c.t, c.World.Plane.Client.Delete(c.t.Context(), &service))
+		c.deleteOnPurpose(&service)
 	}
 }
 

@@ -103,13 +103,13 @@ metadata: {name: submariner-k8s-broker}
 ---
 apiVersion: v1
 kind: ServiceAccount
-metadata: {name: lighthouse, namespace: submariner-operator}
+metadata: {name: submariner, namespace: submariner-operator}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-metadata: {name: lighthouse}
+metadata: {name: submariner}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
-subjects: [{kind: ServiceAccount, name: lighthouse, namespace: submariner-operator}]
+subjects: [{kind: ServiceAccount, name: submariner, namespace: submariner-operator}]
 ---
 apiVersion: submariner.io/v1
 kind: Cluster
@@ -184,7 +184,7 @@ func (*realSubmariner) runDuring(t *testing.T, p *process.Process) {
 // namespace with its own /run.
 func (s *realSubmariner) startAgent(t *testing.T) *process.Process {
 	plane := s.world.Plane
-	kubeconfig, err := plane.ServiceAccountKubeconfig(t.Context(), mcsstandin.OperatorNamespace, "lighthouse")
+	kubeconfig, err := plane.ServiceAccountKubeconfig(t.Context(), mcsstandin.OperatorNamespace, "submariner")
 	require.NoError(t, err)
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	require.NoError(t, err)
@@ -212,7 +212,9 @@ func (s *realSubmariner) startAgent(t *testing.T) *process.Process {
 
 func (s *realSubmariner) start(t *testing.T) {
 	env := append([]string{"SUBMARINER_METRICSPORT=18081", "NODE_NAME=gateway"}, submarinerEnv...)
-	s.globalnet = s.run(t, "globalnet", env, os.Getenv(globalnetVariable), "--kubeconfig", s.world.Plane.Kubeconfig)
+	kubeconfig, err := s.world.Plane.ServiceAccountKubeconfig(t.Context(), mcsstandin.OperatorNamespace, "submariner")
+	require.NoError(t, err)
+	s.globalnet = s.run(t, "globalnet", env, os.Getenv(globalnetVariable), "--kubeconfig", kubeconfig)
 }
 
 func (s *realSubmariner) stop(t *testing.T) {

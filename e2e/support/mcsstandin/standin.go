@@ -152,6 +152,11 @@ func Start(ctx context.Context, o Options) (*Standin, error) {
 	s := newStandin(o)
 	cfg := rest.CopyConfig(o.Config)
 	cfg.QPS = -1
+	// The rook-clusterset-deletion policy recognizes Globalnet by its ServiceAccount.
+	cfg.Impersonate = rest.ImpersonationConfig{
+		UserName: "system:serviceaccount:" + OperatorNamespace + ":submariner-globalnet",
+		Groups:   []string{"system:masters"},
+	}
 	// Read from the API server, not from a cache, so that no address is allocated twice.
 	live, err := client.New(cfg, client.Options{Scheme: s.scheme})
 	if err != nil {

@@ -84,7 +84,7 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: rook-clusterset-namespace-settings
   labels:
-    {{- include "rook-clusterset.labels" . | nindent 4 }}
+    {{- include "rook-clusterset.guard-labels" . | nindent 4 }}
 spec:
   policyName: rook-clusterset-namespace-settings
   validationActions: [Deny]

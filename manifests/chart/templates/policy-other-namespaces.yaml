@@ -65,7 +65,7 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: rook-clusterset-other-namespaces
   labels:
-    {{- include "rook-clusterset.labels" . | nindent 4 }}
+    {{- include "rook-clusterset.guard-labels" . | nindent 4 }}
 spec:
   policyName: rook-clusterset-other-namespaces
   validationActions: [Deny]

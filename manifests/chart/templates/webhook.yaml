@@ -13,7 +13,7 @@ kind: MutatingWebhookConfiguration
 metadata:
   name: rook-clusterset
   labels:
-    {{- include "rook-clusterset.labels" . | nindent 4 }}
+    {{- include "rook-clusterset.guard-labels" . | nindent 4 }}
   annotations:
     # The CA comes from the Secret of the serving certificate, so both always match.
     cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/rook-clusterset-serving
@@ -50,6 +50,10 @@ webhooks:
     matchConditions:
       - name: pod-network
         expression: "!object.spec.template.spec.?hostNetwork.orValue(false)"
+      # kubectl-rook-ceph works on a stopped mon or OSD in a copy of its Deployment, which keeps the labels but only sleeps. The webhook would
+      # let it pass, and `mons restore-quorum` creates it when the last good mon is already stopped. Older releases call it debug.
+      - name: not-maintenance
+        expression: "!object.metadata.?name.orValue('').matches('^rook-ceph-(mon|osd)-.+-(maintenance|debug)$')"
       # An update is sent if it changes the annotation "asked", except to next-update or by removing another value. It is also sent if it
       # changes the address flags. So labels, annotations and the updates of a daemon at its pod IP need no replica. exists() binds a name
       # to a value.
