@@ -1337,6 +1337,7 @@ metadata:
   labels:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
+    rook-clusterset.io/guard: "true"
   annotations:
     # The CA comes from the Secret of the serving certificate, so both always match.
     cert-manager.io/inject-ca-from: rook-clusterset/rook-clusterset-serving
@@ -1373,6 +1374,10 @@ webhooks:
     matchConditions:
       - name: pod-network
         expression: "!object.spec.template.spec.?hostNetwork.orValue(false)"
+      # kubectl-rook-ceph works on a stopped mon or OSD in a copy of its Deployment, which keeps the labels but only sleeps. The webhook would
+      # let it pass, and `mons restore-quorum` creates it when the last good mon is already stopped. Older releases call it debug.
+      - name: not-maintenance
+        expression: "!object.metadata.?name.orValue('').matches('^rook-ceph-(mon|osd)-.+-(maintenance|debug)$')"
       # An update is sent if it changes the annotation "asked", except to next-update or by removing another value. It is also sent if it
       # changes the address flags. So labels, annotations and the updates of a daemon at its pod IP need no replica. exists() binds a name
       # to a value.
@@ -1775,8 +1780,8 @@ spec:
         handSize: 2
         queueLengthLimit: 100
 ---
-# Deleting a daemon's ServiceExport or Service cuts off its clients, and Globalnet gives the address to the next Service that it exports. The
-# leader lists the objects that daemons depend on in the status of CephClusterAddresses, which the API server also reads while no replica runs.
+# Deleting an object that carries a daemon's address cuts off its clients, and Globalnet gives the address to the next Service that it exports.
+# The leader lists the names that daemons depend on in the status of CephClusterAddresses, which the API server also reads while no replica runs.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1798,36 +1803,41 @@ spec:
         rook-clusterset.io/enabled: "true"
     objectSelector: {}
     resourceRules:
-      - apiGroups: ["", multicluster.x-k8s.io]
+      - apiGroups: ["", multicluster.x-k8s.io, submariner.io]
         apiVersions: ["*"]
-        resources: [services, serviceexports]
+        resources: [services, serviceexports, globalingressips]
         operations: [DELETE]
         scope: Namespaced
   variables:
     # The deletion of a collection has no name in the request.
     - name: name
       expression: dyn(oldObject).metadata.name
+    # A GlobalIngressIP has the name of the export. Globalnet's internal Service, which has the address as its external IP, has it in a label.
+    - name: export
+      expression: dyn(oldObject).metadata.?labels[?'submariner.io/exportedServiceRef'].orValue(variables.name)
     # A status that was restored from a backup belongs to another object.
-    - name: isGuarded
+    - name: isListed
       expression: >-
-        params.?status.?objectUID.orValue('') == dyn(params).metadata.uid && variables.name in params.status.?guarded.orValue([])
+        params.?status.?objectUID.orValue('') == dyn(params).metadata.uid && variables.export in params.status.?guarded.orValue([])
+    # policy-mon-deletion.yaml decides about these.
+    - name: isMonService
+      expression: request.resource.resource == 'services' && variables.name.startsWith('rook-ceph-mon-')
+    # Globalnet deletes its objects when an export is gone, to repair them, and when it is uninstalled. Its operator always runs it as
+    # submariner-globalnet, in a namespace that the admin chooses.
+    - name: isSubmariner
+      expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:submariner')
+    - name: isGuarded
+      expression: variables.isListed && !variables.isMonService && !variables.isSubmariner
     - name: isIntended
       expression: dyn(oldObject).metadata.?annotations[?'rook-clusterset.io/allow-deletion'].orValue('') == 'true'
     - name: isManager
       expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
-    # Rook deletes the Service of a mon that it has removed, sooner than the list can follow, and doesn't try again. An operator whose
-    # ServiceAccount has another name is recognized by the options of that request, which are the same from Rook 1.18 to 1.21.
-    - name: isRook
-      expression: >-
-        request.resource.resource == 'services' && variables.name.startsWith('rook-ceph-mon-') &&
-        request.userInfo.username.startsWith('system:serviceaccount:') && (request.userInfo.username.endsWith(':rook-ceph-system') ||
-          request.options.?gracePeriodSeconds.orValue(-1) == 0 && request.options.?propagationPolicy.orValue('') == 'Foreground')
     # The name of the garbage collector depends on how the cluster was set up. Unlike kubectl, it always names the UID of the dependent.
     - name: isGarbageCollector
       expression: has(dyn(oldObject).metadata.ownerReferences) && request.options.?preconditions.?uid.hasValue()
   validations:
     - expression: >-
-        !variables.isGuarded || variables.isIntended || variables.isManager || variables.isRook || variables.isGarbageCollector ||
+        !variables.isGuarded || variables.isIntended || variables.isManager || variables.isGarbageCollector ||
         has(namespaceObject.metadata.deletionTimestamp)
       reason: Forbidden
       message: >-
@@ -1879,6 +1889,75 @@ spec:
         variables.versions[1].metadata.?labels[?'ceph.rook.io/do-not-reconcile'].orValue('rook-clusterset-').startsWith('rook-clusterset-')
       reason: Forbidden
       message: another client has set the label ceph.rook.io/do-not-reconcile, so rook-clusterset may not change it
+---
+# Deleting the Service of a mon releases the global IP of its export. `kubectl rook-ceph mons restore-quorum` deletes the Services of lost mons as
+# the admin, and has to work while no leader updates the status that policy-deletion.yaml reads. It takes those mons out of Rook's mon endpoints
+# first, so this policy reads that ConfigMap instead. A policy can only have one kind of parameter.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: rook-clusterset-mon-deletion
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  # It sees the requests of all clients, so an error of its own must not block them.
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: v1
+    kind: ConfigMap
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchLabels:
+        rook-clusterset.io/enabled: "true"
+    objectSelector: {}
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [services]
+        operations: [DELETE]
+        scope: Namespaced
+  variables:
+    # The deletion of a collection has no name in the request.
+    - name: name
+      expression: oldObject.metadata.name
+    # An entry is ID=IP:PORT, with brackets around an IPv6 address.
+    - name: isListedAtGlobalIP
+      expression: >-
+        params.?data[?'data'].orValue('').split(',').map(entry, entry.replace('[', '').replace(']', '').split('=')).exists(mon,
+          size(mon) == 2 && 'rook-ceph-mon-' + mon[0] == variables.name &&
+          !(mon[1].substring(0, mon[1].lastIndexOf(':')) in oldObject.spec.?clusterIPs.orValue([])))
+    # With the range provider, a Service of our own carries the address.
+    - name: hasRange
+      expression: dyn(namespaceObject).metadata.?annotations[?'rook-clusterset.io/cidr'].orValue('') != ''
+    # Rook deletes the Service of a mon that it has removed sooner than the API server's cache of the list can follow, and doesn't try again. An
+    # operator whose ServiceAccount has another name is recognized by the options of that request, which are the same from Rook 1.18 to 1.21.
+    - name: isRook
+      expression: >-
+        request.userInfo.username.startsWith('system:serviceaccount:') && (request.userInfo.username.endsWith(':rook-ceph-system') ||
+          request.options.?gracePeriodSeconds.orValue(-1) == 0 && request.options.?propagationPolicy.orValue('') == 'Foreground')
+    - name: isGuarded
+      expression: variables.isListedAtGlobalIP && !variables.hasRange && !variables.isRook
+    - name: isIntended
+      expression: dyn(oldObject).metadata.?annotations[?'rook-clusterset.io/allow-deletion'].orValue('') == 'true'
+    - name: isManager
+      expression: request.userInfo.username == 'system:serviceaccount:rook-clusterset:rook-clusterset'
+    # The name of the garbage collector depends on how the cluster was set up. Unlike kubectl, it always names the UID of the dependent.
+    - name: isGarbageCollector
+      expression: has(dyn(oldObject).metadata.ownerReferences) && request.options.?preconditions.?uid.hasValue()
+  validations:
+    - expression: >-
+        !variables.isGuarded || variables.isIntended || variables.isManager || variables.isGarbageCollector ||
+        has(namespaceObject.metadata.deletionTimestamp)
+      reason: Forbidden
+      message: >-
+        a Ceph daemon advertises the global IP of this object. To delete it anyway, give it the annotation
+        rook-clusterset.io/allow-deletion=true first
+      messageExpression: >-
+        'a Ceph daemon advertises the global IP of this ' + request.kind.kind + ', and deleting it would cut off the clients of that daemon. ' +
+        'To delete it anyway, first run: kubectl -n ' + request.namespace + ' annotate --overwrite ' + request.resource.resource +
+        (request.resource.group == '' ? '' : '.' + request.resource.group) + ' ' + variables.name + ' rook-clusterset.io/allow-deletion=true'
 ---
 # Rook's design document turns global IPs on with spec.network.multiClusterService, but rook-clusterset skips such a CephCluster. This policy
 # only warns, because a takeover and the switch back to Rook's mode both pass through this state.
@@ -2246,6 +2325,7 @@ metadata:
   labels:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
+    rook-clusterset.io/guard: "true"
 spec:
   policyName: rook-clusterset-deletion
   # This selects the CephClusterAddresses in the namespace of the request, whatever their names.
@@ -2268,6 +2348,37 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
+  name: rook-clusterset-mon-deletion
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+    rook-clusterset.io/guard: "true"
+spec:
+  policyName: rook-clusterset-mon-deletion
+  paramRef:
+    name: rook-ceph-mon-endpoints
+    parameterNotFoundAction: Allow
+  validationActions: [Deny]
+---
+# Before Kubernetes 1.38, an API server stops watching ConfigMaps for good once no bound policy has them as parameters, and later policies see
+# outdated ones (kubernetes/kubernetes#130887). This binding refuses nothing, so it can stay when an admin deletes the guards.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: rook-clusterset-mon-deletion-audit
+  labels:
+    app.kubernetes.io/name: rook-clusterset
+    app.kubernetes.io/version: v0.1.0
+spec:
+  policyName: rook-clusterset-mon-deletion
+  paramRef:
+    name: rook-ceph-mon-endpoints
+    parameterNotFoundAction: Allow
+  validationActions: [Audit]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
   name: rook-clusterset-multi-cluster-service
   labels:
     app.kubernetes.io/name: rook-clusterset
@@ -2283,6 +2394,7 @@ metadata:
   labels:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
+    rook-clusterset.io/guard: "true"
 spec:
   policyName: rook-clusterset-namespace-settings
   validationActions: [Deny]
@@ -2294,6 +2406,7 @@ metadata:
   labels:
     app.kubernetes.io/name: rook-clusterset
     app.kubernetes.io/version: v0.1.0
+    rook-clusterset.io/guard: "true"
 spec:
   policyName: rook-clusterset-other-namespaces
   validationActions: [Deny]
