@@ -43,7 +43,7 @@ func (t *promotion) needsRebind() bool { return t.replacement != nil }
 func (f *forcedFailover) rebind(ctx context.Context, t *promotion) error {
 	if t.volumeErr != nil {
 		t.claimErr = t.CheckClaimName()
-		return nil
+		return nil //nolint:nilerr // The last step reports both errors.
 	}
 	if t.rebindBy.IsZero() {
 		t.rebindBy = time.Now().Add(min(rebindTimeout, f.Timeout/2))

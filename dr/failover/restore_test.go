@@ -100,7 +100,7 @@ func finishRestore(d *damage, killed *drtest.Command) {
 	}
 	again := w.Command()
 	if err := drtest.RestoreAsOf(d.before)(again); err != nil {
-		require.NotEqual(t, d.good, want, about)
+		require.NotEqual(t, want, d.good, about)
 		require.ErrorContains(t, err, "--accept=repeated", about)
 	}
 	saysRestored := strings.Contains(again.Output(), "a: restored in east")

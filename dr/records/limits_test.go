@@ -16,8 +16,10 @@ import (
 
 func TestSurplusSparesTheSmallerNamespaces(t *testing.T) {
 	entries := []records.Entry{
-		{Namespace: "large", Key: "a", Bytes: 40}, {Namespace: "large", Key: "b", Bytes: 30},
-		{Namespace: "large", Key: "c", Bytes: 20}, {Namespace: "small", Key: "d", Bytes: 25},
+		{Namespace: "large", Key: "a", Bytes: 40},
+		{Namespace: "large", Key: "b", Bytes: 30},
+		{Namespace: "large", Key: "c", Bytes: 20},
+		{Namespace: "small", Key: "d", Bytes: 25},
 	}
 	require.Empty(t, records.Surplus(entries, 115, 115))
 	require.Equal(t, entries[:1], records.Surplus(entries, 80, 80))

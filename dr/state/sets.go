@@ -63,9 +63,11 @@ func (l *Listing) noteSets(copied rbd.Image) {
 		case part.IsNewest:
 			l.Newest.Set, l.Newest.Time = part.Set, rbd.DataTime{Time: part.Time}
 		case l.lags && l.Image.Exists():
-			p := records.Point{Image: fmt.Sprintf("%s@%d", l.ImageName, part.Snapshot), DataTime: at, Set: part.Set}
+			p := records.Point{
+				Image: fmt.Sprintf("%s@%d", l.ImageName, part.Snapshot), DataTime: at, Set: part.Set,
+				IsUnverified: l.Replay.Suspicion.Exists(),
+			}
 			p.Kept = rbd.Kept{ID: copied.ID, Snapshot: part.Snapshot, ParentSnapshot: part.Snapshot, Size: copied.Size}
-			p.IsUnverified = l.Replay.Suspicion.Exists()
 			l.SetBefore = l.stateOf(p)
 			l.SetBefore.IsInCopy = true
 		}

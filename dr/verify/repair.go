@@ -79,8 +79,8 @@ func checkFloor[V Item](ctx context.Context, volumes []V) error {
 		}
 		if room.Free-t.repairSize < room.Floor() {
 			return postponement{obstacle.Refuse("the repair can take %s, and pool %s has %s free, of which it has to "+
-				"leave %s. Add capacity, or raise the pool's quota", volume.FormatBytes(t.repairSize), room.Pool, volume.FormatBytes(room.Free),
-				volume.FormatBytes(room.Floor()))}
+				"leave %s. Add capacity, or raise the pool's quota", volume.FormatBytes(t.repairSize), room.Pool,
+				volume.FormatBytes(room.Free), volume.FormatBytes(room.Floor()))}
 		}
 	}
 	return nil

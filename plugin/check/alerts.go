@@ -154,7 +154,7 @@ func (a alerts) outcome(installer advice.Installer, servers []prometheus) outcom
 }
 
 // missingFor returns whether p looks for such objects in their namespace at all. If it does but their labels don't
-// match, missing has all that its selectors require, because monitoring.labels replaces the labels that the chart found.
+// match, missing has all that its selectors require, because monitoring.labels replaces what the chart has found.
 func (a alerts) missingFor(p prometheus) (missing []string, isInReach bool) {
 	isSelected := true
 	for kind, have := range a.labels {

@@ -30,7 +30,7 @@ func TestCheckFailsIfNoPrometheusSelectsTheAlerts(t *testing.T) {
 		"only the rules":        {[]string{stack}, "{release: stack}", "{}", outcome.Failure, "monitoring.labels"},
 		"rules without monitor": {[]string{stack}, "{release: stack}", "", outcome.OK, "selects"},
 		"the second one fits":   {[]string{stack, everything}, "{}", "{}", outcome.OK, "rook-ceph/b selects"},
-		"no selector for rules": {[]string{"serviceMonitorSelector: {}"}, "{}", "{}", outcome.Failure, "a ruleSelector"},
+		"no rule selector":      {[]string{"serviceMonitorSelector: {}"}, "{}", "{}", outcome.Failure, "ruleSelector"},
 		"rules and metrics in different ones": {
 			[]string{"serviceMonitorSelector: {}", "ruleSelector: {}"}, "{}", "{}", outcome.Failure, "never fire",
 		},
