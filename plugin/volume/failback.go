@@ -23,7 +23,7 @@ func failbackCommand() *cobra.Command {
 			"The command asks for confirmation, discards the outdated images in RETURNED, and waits for new copies " +
 			"while the application keeps running. With -A, it asks again before the move. It then tells you when " +
 			"to stop the application, and moves the volumes to RETURNED without losing any data. That is the same " +
-			"as volume resync, followed by volume failover --wait-for-stop.\n" +
+			"as volume resync, followed by volume failover --wait-for-stop.\n" + stopCaution +
 			"It only discards an image if the records in SURVIVOR show that this cluster took the volume over. If " +
 			"both clusters have done so, or neither, choose the version to keep with volume resync --discard.\n" +
 			"A namespace that SURVIVOR has taken over comes back as a whole, with the PVCs that it has got there. " +

@@ -13,6 +13,10 @@ import (
 	"github.com/rook-clusterset/rook-clusterset/plugin/output"
 )
 
+// stopCaution is a paragraph for the help of each command that needs a stopped application.
+const stopCaution = "Before you scale down or delete a StatefulSet, make sure that its " +
+	"persistentVolumeClaimRetentionPolicy is Retain. Otherwise, that deletes its PVCs.\n"
+
 func failoverCommand() *cobra.Command {
 	var o volumeOptions
 	var choices failover.Options
@@ -47,6 +51,7 @@ func failoverCommand() *cobra.Command {
 			"recovery point in the second cluster. Stop the application in both clusters first. The data that is " +
 			"discarded becomes a recovery point too, and the command prints the time that brings it back. If any of " +
 			"the volumes has no point, none of them is changed.\n" +
+			stopCaution +
 			"A volume whose PVC has been deleted is released. It only moves if you name it, answer yes when a " +
 			"planned failover asks about it, or add --released=move. --yes doesn't answer that question.",
 		Example: "  " + output.Program + " volume failover east west -n shop --all\n" +

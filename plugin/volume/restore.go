@@ -25,7 +25,7 @@ func restoreCommand() *cobra.Command {
 			"volumes has no point, none of them is changed.\n" +
 			"volume status --points lists the times that you can choose. With --dry-run, which works while the " +
 			"application runs, the command shows the points that it would use, how much good data that loses, and " +
-			"the workloads that have to stop.\n" +
+			"the workloads that have to stop.\n" + stopCaution +
 			"The points are in the cluster STANDBY, so both clusters have to work, and the pool has to be mirrored " +
 			"in both directions. The command compares both copies of each volume, and then only sends what differs " +
 			"from the point. If a restore isn't possible, it prints the forced failover that you can use instead.\n" +
