@@ -391,6 +391,10 @@ func TestAgentThatIsKilledAtAnyWriteNeedsNoHelp(t *testing.T) {
 				time.Sleep(drtest.RetirementDelay)
 				settle()
 				w.West.RequireRetired("b")
+				// A first copy that has ended while no agent was known to watch it is suspect until it is compared.
+				killed.Command.LastWrite = 0
+				a.OfEast.VerifyAll()
+				a.Round()
 
 				about := fmt.Sprintf("%s was killed after write %d", victim, writes+1)
 				require.Equal(t, "1h", w.Command().Status()["a"].Interval, about)
