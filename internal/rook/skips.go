@@ -13,7 +13,7 @@ import (
 // SkipReconcileLabel (rook v1.21 pkg/operator/ceph/cluster/controller.go, cluster.go and predicate.go). Each function
 // returns clauses that name a cause and its remedy. A failed reconcile needs no entry, as it changes the phase.
 
-// IgnoreUpdatesLabel, with the value "true", makes Rook ignore the changes of a CephCluster.
+// IgnoreUpdatesLabel with the value "true" makes Rook ignore the changes of a CephCluster.
 const IgnoreUpdatesLabel = "do_not_reconcile"
 
 // ownNamespaceOnly is the setting with which Rook's operator only watches the namespace that it runs in.

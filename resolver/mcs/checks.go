@@ -32,9 +32,9 @@ func (p *Provider) checkClusterset(ctx context.Context, in resolver.CheckInput) 
 		return outcome.Outcome{}, err
 	}
 	if unverifiable != nil {
-		return outcome.Fail(in.Installer.Set(advice.ClusterID, "the name that the MCS implementation has for this "+
+		found = outcome.Fail(in.Installer.Set(advice.ClusterID, "the name that the MCS implementation has for this "+
 			"cluster")+" That doesn't restart Ceph. Never use the name of a peer ("+advice.OtherMCSPage+").",
-			"a new or replaced daemon won't get a global IP, because %s", reason.Foreign(unverifiable.Detail)), nil
+			"a new or replaced daemon won't get a global IP, because %s", reason.Foreign(unverifiable.Detail))
 	}
 	return found, nil
 }
