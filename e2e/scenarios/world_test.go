@@ -56,7 +56,7 @@ type stage struct {
 var submariner019 = flag.Bool("submariner-0.19", false, "run the scenarios with Submariner 0.19 instead of 0.24")
 
 var (
-	shared = &stage{options: defaultOptions, namespaces: 32, slots: semaphore.NewWeighted(atOnce)}
+	shared = &stage{options: defaultOptions, namespaces: 36, slots: semaphore.NewWeighted(atOnce)}
 	// damaged is the stage of TestLostState. Its parts remove the CRD and mostly wait, so they would block all other
 	// scenarios.
 	damaged = &stage{options: defaultOptions, namespaces: 8, slots: semaphore.NewWeighted(atOnce)}
