@@ -197,13 +197,16 @@ test-packages: ## Run the tests of all packages, also those that start an API se
 	@e2e/support/assets/helm.sh >/dev/null
 	@go test -timeout 60m $(OTHER_PACKAGES)
 
+# A pattern of go test for the scenarios that test-scenarios leaves out.
+SKIP_SCENARIOS ?=
+
 # The scenarios need both cores of a small machine. A replica loses its Lease if its API server stalls for 10 s.
 .PHONY: test-scenarios
 test-scenarios: ## Run all scenarios on a real API server
 	@e2e/support/assets/program.sh etcd kube-apiserver kubectl controllers cert-manager >/dev/null
 	@e2e/support/assets/helm.sh >/dev/null
 	@# Without a package in its arguments, go test shows the times that the scenarios print.
-	go -C e2e/scenarios test -timeout 60m
+	go -C e2e/scenarios test -timeout 60m -skip '$(SKIP_SCENARIOS)'
 
 # The tag or commit from which test-upgrade starts. The default is the last release.
 FROM ?=

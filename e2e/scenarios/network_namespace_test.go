@@ -68,7 +68,10 @@ func runInNetworkNamespace(t *testing.T) {
 	program, err := shared.Plane.Program(t.Context())
 	require.NoError(t, err)
 	_, subtests, _ := strings.Cut(flag.Lookup("test.run").Value.String(), "/")
-	args := []string{"-in-network-namespace", "-test.run=^" + t.Name() + "$/" + subtests}
+	args := []string{
+		"-in-network-namespace", "-test.run=^" + t.Name() + "$/" + subtests,
+		"-test.skip=" + flag.Lookup("test.skip").Value.String(),
+	}
 	for _, name := range []string{"test.v", "submariner-0.19"} {
 		// The value test2json would mix the markers of both processes.
 		if flag.Lookup(name).Value.String() != "false" {
