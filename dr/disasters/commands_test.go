@@ -61,8 +61,8 @@ func (w *world) resume(needed []*disk, command string) {
 	}
 }
 
-func without(all, others []*disk) []*disk {
-	return volume.Filter(all, func(d *disk) bool { return !slices.Contains(others, d) })
+func without[T comparable](all, others []T) []T {
+	return volume.Filter(all, func(one T) bool { return !slices.Contains(others, one) })
 }
 
 func (w *world) forced(selected []*disk, asOf time.Time) invocation {

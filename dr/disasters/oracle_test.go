@@ -194,8 +194,9 @@ func (w *world) checkForced(e ending, selected []*disk, running, undoubted data)
 	for _, d := range without(w.settled, running.disks()) {
 		if selected == nil || slices.Contains(selected, d) {
 			isRecent := got[d] > 0 && w.lostAt.Sub(w.writtenAt[got[d]]) <= maxSetAge
-			w.check(quietGivesASet, isRecent && len(e.doubts[d]) == 0, "%s has #%d and the doubts %v", d, got[d],
-				e.doubts[d])
+			// These agents don't verify, so a copy whose transfer was resumed stays suspect. That doesn't cost its set.
+			doubts := without(e.doubts[d], []volume.DoubtKind{volume.UnverifiedDoubt})
+			w.check(quietGivesASet, isRecent && len(doubts) == 0, "%s has #%d and the doubts %v", d, got[d], doubts)
 		}
 	}
 	w.handOut(got)
