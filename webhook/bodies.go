@@ -99,6 +99,17 @@ func (a *incomingBodies) grow(body *incomingBody, bytes int64) bool {
 	return !body.isDropped
 }
 
+// costOf returns the cost of a body that has arrived, unless it has been dropped. No other body can grow meanwhile. The
+// scan of a large body takes longer than the arrival of the next one, so dropped bodies would otherwise pile up in it.
+func (a *incomingBodies) costOf(body *incomingBody, content []byte) (int64, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if body.isDropped {
+		return 0, errTooSlow
+	}
+	return cost(content)
+}
+
 // read reads the whole body, charging for its buffer as that grows.
 func (a *incomingBodies) read(body *incomingBody, from io.Reader) ([]byte, error) {
 	var content []byte

@@ -90,7 +90,7 @@ func (l *limits) receive(w http.ResponseWriter, r *http.Request) (body []byte, r
 		cancel()
 	})
 	body, err := l.arriving.read(arriving, http.MaxBytesReader(w, r.Body, maxBody))
-	reserved, malformed := cost(body)
+	reserved, malformed := l.arriving.costOf(arriving, body)
 	var rejected *rejection
 	switch _, isTooLong := errors.AsType[*http.MaxBytesError](err); {
 	case isTooLong || reserved > maxCost:
