@@ -89,6 +89,19 @@ func TestBodyIsChargedForWhatHasArrived(t *testing.T) {
 	}
 }
 
+func TestDroppedBodyIsNotScanned(t *testing.T) {
+	var a incomingBodies
+	first := a.begin(&http.Request{}, func() {})
+	require.True(t, a.grow(first, maxBody))
+	charged, err := a.costOf(first, []byte("{}"))
+	require.NoError(t, err)
+	require.EqualValues(t, minCost, charged)
+
+	require.True(t, a.grow(a.begin(&http.Request{}, func() {}), maxArriving))
+	_, err = a.costOf(first, []byte("{}"))
+	require.ErrorIs(t, err, errTooSlow)
+}
+
 func TestStalledBodiesDoNotDelayAReview(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGate(t, false, readAll)
