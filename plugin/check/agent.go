@@ -322,7 +322,8 @@ func agentRemains(ctx context.Context, e *Env, namespace string, isUninstalled b
 	if len(agents) > 0 {
 		return Report{uninstallResult(AgentCheck, outcome.Warn(
 			"Remove the agent first, unless you want to keep it ("+UninstallPage+"#uninstall-the-volume-agent). "+
-				"Mirroring continues without it, but new PVCs aren't protected and no copy is verified.",
+				"Mirroring continues without it, but new PVCs aren't protected and no copy is verified. "+
+				"Snapshots are also less frequent until you run volume protect again.",
 			"the volume agent is still installed in namespace %s", namespace))}
 	}
 	if user != nil && v1alpha1.IsManaged(user.GetLabels()) {
